@@ -10,10 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the node's certificate and its trusted roots to files with the names that Docker uses,
- * because operators' scripts read them, for example to see when the certificate expires. The files
- * hold no keys, so they are never encrypted.
- *
- * <p>Skep itself never reads them; it uses the {@link KeyStoreFile}.
+ * because operators' scripts read them, for example to see when the certificate expires. They hold
+ * no keys, so they are never encrypted. Skep itself reads only the {@link KeyStoreFile}.
  */
 public final class CertificateFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);

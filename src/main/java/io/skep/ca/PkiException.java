@@ -2,9 +2,7 @@ package io.skep.ca;
 
 import java.io.Serial;
 
-/**
- * Thrown for a certificate, key or request that cannot be used. The message contains no secrets.
- */
+/** Thrown for an unusable certificate, key or request. The message contains no secrets. */
 public final class PkiException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -31,17 +31,12 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * The root CA of a swarm with the same properties as SwarmKit's: ECDSA on P-256, {@code
- * CN=swarm-ca}, valid for 20 years, backdated by an hour.
- *
- * @param certificate PEM
- * @param key PEM of PKCS #8 with the named curve; a secret
+ * CN=swarm-ca}, valid for 20 years, backdated by an hour. The certificate is PEM; the key, a
+ * secret, is PEM of PKCS #8 with the named curve.
  */
 public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
 
-  /**
-   * Encoded as a PrintableString like Go does, since the API returns these bytes as the issuer's
-   * subject.
-   */
+  /** A PrintableString, as in Go, since the API returns these bytes as the issuer's subject. */
   private static final X500Name NAME =
       new X500NameBuilder(BCStyle.INSTANCE)
           .addRDN(BCStyle.CN, new DERPrintableString("swarm-ca"))
@@ -64,10 +59,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
   }
 
   /**
-   * Uses a root that an operator provides.
-   *
-   * @throws PkiException if certificate and key do not match, it is not a CA certificate, or it is
-   *     not valid now
+   * Uses a root that an operator provides. Throws {@link PkiException} if certificate and key do
+   * not match, it is not a CA certificate, or it is not valid now.
    */
   public static RootCa of(String certificatePem, String keyPem, Instant now) {
     X509Certificate certificate = Pem.firstCertificate(certificatePem);
@@ -88,9 +81,8 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
 
   /**
    * Validates a root whose key the swarm does not have, and returns its TLS info for the API.
-   *
-   * @throws PkiException if it is not a CA certificate, is not the only one in the text, is not
-   *     valid now, or expires too soon
+   * Throws {@link PkiException} unless it is a single CA certificate, valid now and for another
+   * year.
    */
   public static TlsInfo validate(String certificatePem, Instant now) {
     X509Certificate certificate = Pem.firstCertificate(certificatePem);
@@ -120,7 +112,6 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
     }
   }
 
-  /** Like {@link #isSame}, but throws {@link PkiException} if a text cannot be read. */
   public static boolean isSameOrThrow(String oneCertificate, String otherCertificate) {
     return Pem.firstCertificate(oneCertificate).equals(Pem.firstCertificate(otherCertificate));
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Quota {
   private final Limits limits;
-  private final Supplier<SwarmView> views;
+  private final Supplier<SwarmView> views; // a view is a snapshot of the swarm state
 
   /** The number of commands in progress that hold a reservation, by persistence id. */
   private final Map<String, Integer> inProgress = new HashMap<>();
@@ -34,11 +34,7 @@ final class Quota {
     this.views = views;
   }
 
-  /**
-   * Passes a command on if it is within the limits.
-   *
-   * @param next executes the command; completes once the view holds the outcome
-   */
+  /** Runs {@code next}, which completes once the view has its outcome, if within the limits. */
   CompletableFuture<CommandResult> admit(
       EntityKind kind, String id, Object command, Supplier<CompletableFuture<CommandResult>> next) {
     Claim claim = LimitRules.claim(limits, views.get(), kind, id, command).orElse(null);

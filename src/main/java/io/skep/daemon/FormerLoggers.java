@@ -59,7 +59,7 @@ final class FormerLoggers {
         ROOT_PACKAGE + packages.get(1) + (isPackage ? "" : "." + names.getLast()));
   }
 
-  /** Applies one rename. The level set closest to the logger wins; on a tie, the current name's. */
+  /** Applies one rename. The level on the nearest ancestor wins; on a tie, the current name's. */
   private static void apply(Rename rename, LoggerContext context) {
     List<Logger> former = ancestors(rename.former(), rename.current(), context);
     List<Logger> current = ancestors(rename.current(), rename.former(), context);

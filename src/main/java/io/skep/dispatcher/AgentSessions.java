@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the sessions of connected agents, and sends each the changes to its task assignments and
- * to the overlay networks. Not thread-safe; owned by the dispatcher actor.
+ * to the overlay networks. A view is a snapshot of the swarm state. Not thread-safe; owned by the
+ * dispatcher actor.
  */
 final class AgentSessions {
   private static final class Session {
@@ -40,7 +41,7 @@ final class AgentSessions {
     /** For each task that was sent, the log index of the event behind its assignment. */
     final Map<TaskId, Long> sentTasks = new HashMap<>();
 
-    long generation;
+    long generation; // counts the assignment messages to the node
 
     /** The last network version that was sent. */
     long sentVersion;
@@ -75,7 +76,7 @@ final class AgentSessions {
   private final Map<NodeId, Long> generations = new HashMap<>();
   private final DrainingTasks draining;
 
-  /** The network state that was sent to the nodes; null while they need none. */
+  /** The network state, and which part of it each node was sent; null while they need none. */
   private @Nullable NetworkScopes scopes;
 
   /** Adds the values from secret drivers to assignments before they are sent. */
@@ -85,7 +86,7 @@ final class AgentSessions {
     this(term, assignments, settings, NetworkScopes.SMALL_SWARM_SIZE);
   }
 
-  /** Creates sessions with a custom node count up to which each node learns of all nodes. */
+  /** In a swarm of up to {@code smallSwarmSize} nodes, each node learns of all others. */
   AgentSessions(
       long term,
       AssignmentBuilder assignments,
@@ -98,10 +99,8 @@ final class AgentSessions {
   }
 
   /**
-   * Opens a session, which replaces the node's previous one, and sends all assignments.
-   *
-   * @param needPayloads tasks that need their secrets and configs again although they have a
-   *     container
+   * Opens a session, which replaces the node's previous one, and sends all assignments. The tasks
+   * in {@code needPayloads} get their secrets and configs again although they have a container.
    */
   void open(NodeId node, ActorRef<AgentMessage> agent, SwarmView view, List<TaskId> needPayloads) {
     updatePosition(view);
@@ -125,11 +124,12 @@ final class AgentSessions {
   }
 
   private void updatePosition(SwarmView view) {
+    // A restore from backup or a forced new cluster starts a new branch of the log.
     List<Branch> branches = view.cluster() == null ? List.of() : view.cluster().value().branches();
     position =
         new LogPosition(
             branches.isEmpty() ? "" : branches.getLast().id(),
-            position == null ? view.index() : position.inherited(),
+            position == null ? view.index() : position.inherited(), // at the dispatcher's start
             view.index());
   }
 
@@ -186,6 +186,7 @@ final class AgentSessions {
         }
       } else if (event.recorded().event() instanceof NetworkEvent.NetworkRemoved) {
         resendWithoutNetwork(after, event.id(), deltas);
+        // DATA events are about local volumes.
       } else if (event.kind() == EntityKind.SERVICE || event.kind() == EntityKind.DATA) {
         AssignedDependencies.tasksToResend(before, after, event)
             .forEach(task -> queueResend(after, task, deltas));

@@ -7,12 +7,9 @@ import java.util.List;
 public interface EventListener {
 
   /**
-   * Handles the next events.
-   *
-   * <p>If this method throws {@link JournalUnavailableException}, the same events are delivered
-   * again after a delay, so it must not have handled any of them.
-   *
-   * @param events at least one event, in index order, following the previous batch without a gap
+   * Handles the next events: at least one, following the previous batch without a gap. If this
+   * throws {@link JournalUnavailableException}, the same events are delivered again after a delay,
+   * so it must not have handled any of them.
    */
   void onEvents(List<StoredEvent> events);
 }

@@ -31,9 +31,7 @@ public final class RunningDuties implements AutoCloseable {
     this.connections = List.copyOf(connections);
   }
 
-  /**
-   * Starts the duties in order. They stop with their parent, which must then call {@link #close}.
-   */
+  /** Starts the duties in order. They stop with their parent, which must call {@link #close}. */
   public static RunningDuties start(
       ActorContext<?> parent, List<Duty<?>> duties, InstantSource clock) {
     List<DutyReport> reports = new ArrayList<>();

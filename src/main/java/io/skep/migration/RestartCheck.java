@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a service would run after a migration as it does now. The migration restarts all
- * tasks from the spec, whereas Docker Swarm leaves a running task alone when its conditions change.
+ * Checks whether a service would run after a migration from Docker Swarm as it does now. The
+ * migration restarts all tasks from the spec, whereas Docker Swarm leaves a running task alone when
+ * its conditions change. A slot is a replica position; {@code source} is the Docker Swarm.
  */
 record RestartCheck(Inventory source, String name, Inventory.Service service) {
 
@@ -85,6 +86,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
             .filter(node -> !node.down())
             .toList();
     List<Inventory.Node> eligible = eligibleNodes().toList();
+    // Under the data policy Freely, tasks may start elsewhere without their data.
     boolean isPinned =
         service.spec().isGlobal()
             || (!slots.dataSources().isEmpty()

@@ -28,7 +28,7 @@ public enum EntityKind {
   DEPLOYMENT("deployment"),
   /** A move of local volumes from one node to others. */
   MOVE("move"),
-  /** A finding or a decision about local volumes. */
+  /** A node's report on a local volume, or a decision about one. */
   DATA("data"),
   /** A request with an {@code Idempotency-Key}. */
   REQUEST("request"),
@@ -38,7 +38,7 @@ public enum EntityKind {
   ACCESS("access"),
   /** An exec, or another way of entering a container. */
   EXEC("exec"),
-  /** A record of the events that the retention has deleted or archived. */
+  /** A record of the old events that were deleted or archived. */
   HISTORY("history"),
   /** The Raft terms of the leaders. The journal itself writes these events. */
   TERM("skep");

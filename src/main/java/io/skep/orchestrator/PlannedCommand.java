@@ -11,7 +11,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 
-/** A command that a planner wants sent, with the event that caused it. */
+/** A command that one of the leader's planners wants sent, with the event that caused it. */
 public sealed interface PlannedCommand {
   /** Returns the index of the event that caused the command. */
   long cause();

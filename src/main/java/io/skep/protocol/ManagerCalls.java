@@ -11,18 +11,14 @@ public interface ManagerCalls {
   String HUNG_UP = "they do not answer, or close the connection";
 
   /**
-   * Opens a session.
-   *
-   * @param manager the manager's control address, host:port
-   * @return completes when the session is open; fails with the reason if it is refused or times out
+   * Opens a session with the manager at {@code host:port}. The result completes when the session is
+   * open, and fails with the reason if it is refused or times out.
    */
   CompletionStage<?> openSession(String manager, Duration timeout, SessionActor<?> actor);
 
   /**
-   * Sends the log of a task.
-   *
-   * @param id the id under which the manager has requested the log
-   * @return completes when the manager has read the whole log, or has closed it
+   * Sends a task's log under the id of the manager's request for it. The result completes when the
+   * manager has read the whole log, or has closed it.
    */
   CompletionStage<?> sendLog(String manager, String id, Source<ByteString, ?> lines);
 }

@@ -8,7 +8,6 @@ public record RegistryAuth(@JsonValue String encoded) {
   @JsonCreator
   public RegistryAuth {}
 
-  /** Omits the credentials. */
   @Override
   public String toString() {
     return "<registry auth>";

@@ -33,13 +33,12 @@ public record Placements(List<Placed> placed, List<Waiting> waiting) {
       boolean preassigned,
       List<LeftData> leftBehind,
       List<TaskVolume> volumes) {
-    /** Returns the command that assigns the task to the node. */
     public TaskCommand command(TaskStatus status, @Nullable SchedulingRound round) {
       return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind, volumes);
     }
   }
 
-  /** A task that no node can run at the moment, with the reason in Swarm's words. */
+  /** A task that no node can run at the moment, with Docker Swarm's error message. */
   public record Waiting(TaskId task, String error) {}
 
   public boolean isEmpty() {

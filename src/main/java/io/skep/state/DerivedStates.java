@@ -15,9 +15,10 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 
 /**
- * Converts between a view and a {@link DerivedState}: the parts of the view that cannot be
- * recomputed from the events of the existing objects alone. These are restart histories, address
- * allocations and the locations of local volumes, which must survive when old events are removed.
+ * Converts between a view (the swarm state) and a {@link DerivedState}: the parts of the view that
+ * cannot be recomputed from the events of the existing objects alone. These are restart histories,
+ * address allocations and the "homes" of local volumes (the nodes that hold them), which must
+ * survive when old events are removed.
  */
 public final class DerivedStates {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -54,7 +55,7 @@ public final class DerivedStates {
             .map(network -> network(network.getKey(), network.getValue()))
             .toList(),
         services,
-        addresses.lastCut(),
+        addresses.lastCut(), // the end of the subnet that was last taken from the pools
         addresses.lastVxlan(),
         addresses.lastPorts(),
         homes,
@@ -82,6 +83,7 @@ public final class DerivedStates {
 
   /** Returns the view with its derived parts replaced by the stored ones. */
   static SwarmView restore(SwarmView before, DerivedState derived) {
+    // Moves the view's timestamps by the jumps of the wall clock in between.
     SwarmView view = ClockShift.shiftTo(before, derived.clockOffset());
     PMap<ServiceId, PMap<Slot, RestartHistory>> restarts = HashTreePMap.empty();
     for (DerivedState.Restarts each : derived.restarts()) {
@@ -123,7 +125,7 @@ public final class DerivedStates {
             .withLocalVolumes(volumeRecords(view, derived)));
   }
 
-  /** Older releases stored no volume records, so missing ones are rebuilt from the locations. */
+  /** Older releases stored no volume records, so missing ones are rebuilt from the homes. */
   private static VolumeRecords volumeRecords(SwarmView view, DerivedState derived) {
     List<VolumeRecord> recorded = derived.volumes();
     if (recorded == null) {
@@ -136,7 +138,7 @@ public final class DerivedStates {
     return records;
   }
 
-  /** Returns the stored volume locations; if none were stored, those that the view has computed. */
+  /** Returns the stored homes; if none were stored, those that the view has computed. */
   private static DataHomes volumeLocations(SwarmView view, DerivedState derived) {
     List<DerivedState.Homes> recorded = derived.homes();
     if (recorded == null) {
@@ -163,7 +165,7 @@ public final class DerivedStates {
         fresh.pool(),
         fresh.block(),
         fresh.range(),
-        stored.last(),
+        stored.last(), // the address that was allocated last
         HashTreePSet.from(stored.used()),
         released);
   }

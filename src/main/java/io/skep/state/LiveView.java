@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
 /**
- * This manager's current view of the swarm, updated as events are committed to the log. One thread
- * feeds it; reading is thread-safe.
+ * This manager's current view (immutable state) of the swarm, updated as events are committed to
+ * the log. One thread feeds it; reading is thread-safe.
  *
  * <p>Listeners are called on the feeding thread, in order. The futures of {@link #whenReached}
  * complete on other threads by default, so that their callbacks do not delay the log.
@@ -29,7 +29,6 @@ public final class LiveView {
   /** The limit on tasks in all snapshots together: about 100 MB if they share nothing. */
   private static final long MAX_SNAPSHOT_TASKS = 100_000;
 
-  /** On which thread a future of {@link #whenReached} completes. */
   public enum CompletionThread {
     POOL,
     /** On the feeding thread, which saves a thread switch. Callbacks must not block. */
@@ -47,7 +46,6 @@ public final class LiveView {
   private volatile SwarmView current;
   private boolean closed;
 
-  /** Creates an empty view that stores no checkpoints. */
   public LiveView() {
     this(ViewArchive.NONE);
   }
@@ -87,11 +85,9 @@ public final class LiveView {
   }
 
   /**
-   * Like {@link #at(long, LongFunction)}, but starts from the caller's view unless a later one is
-   * cached. Incomplete views from before the {@link Horizon} are never cached, so each would
-   * otherwise be replayed from the first event.
-   *
-   * @param base a view at or before the index
+   * Like {@link #at(long, LongFunction)}, but starts from {@code base}, a view at or before the
+   * index, unless a later one is cached. Views from the pruned part of the history are incomplete
+   * and never cached, so each would otherwise be replayed from the first event.
    */
   public SwarmView at(long index, SwarmView base, LongFunction<List<LoggedEvent>> history) {
     SwarmView cached = snapshots.before(index);
@@ -152,7 +148,6 @@ public final class LiveView {
     return whenReached(index, CompletionThread.POOL);
   }
 
-  /** Like {@link #whenReached(long)}, with a choice of the thread that completes the future. */
   public CompletionStage<SwarmView> whenReached(long index, CompletionThread completionThread) {
     SwarmView view = current;
     if (view.index() >= index) {

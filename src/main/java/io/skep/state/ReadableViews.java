@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/** Filters a view down to the objects that a client may read, for lookups and comparisons. */
+/** Filters a view (a snapshot of the swarm state) down to the objects that a client may read. */
 public final class ReadableViews {
   private ReadableViews() {}
 
@@ -65,7 +65,7 @@ public final class ReadableViews {
 
   /** Returns the labels that decide access to a task: the current labels of its service. */
   public static Map<String, String> labels(SwarmView view, Task task) {
-    return view.service(OneOff.owner(task.serviceId()))
+    return view.service(OneOff.owner(task.serviceId())) // also for a task of "skep run"
         .map(each -> each.value().spec().labels())
         .orElse(task.serviceLabels());
   }

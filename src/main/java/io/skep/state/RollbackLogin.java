@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class RollbackLogin {
   private RollbackLogin() {}
 
-  /** Whether the current credentials stay in a rollback to the previous spec. */
   public static boolean keepsCurrent(SwarmView view, ServiceId id) {
     return view.service(id)
         .map(entry -> entry.value().previousSpec())
@@ -52,13 +51,13 @@ public final class RollbackLogin {
         .toList();
   }
 
-  /** Whether an update with this login and image changes neither credentials nor registry. */
+  /** Whether an update to these values changes neither the credentials nor the registry. */
   public static boolean isUnchanged(Service service, @Nullable Sealed login, String image) {
     return Objects.equals(login, service.registryAuth())
         && ImageName.shareRegistry(service.spec().image(), image);
   }
 
-  /** Whether the newest task that tried the image failed to pull it, possibly for its login. */
+  /** Whether the newest task that tried the image failed to pull it, possibly as unauthorized. */
   private static boolean wasRefused(SwarmView view, ServiceId id, String image) {
     return view.tasksOf(id).stream()
         .map(task -> view.task(task).orElseThrow())

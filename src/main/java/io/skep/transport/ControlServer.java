@@ -62,10 +62,8 @@ public final class ControlServer {
   }
 
   /**
-   * Opens the port; fails if it is in use.
-   *
-   * @param allowed whether the swarm currently allows this node to act in this role; evaluated at
-   *     each handshake and at each request
+   * Opens the port; fails if it is in use. {@code allowed} is evaluated at each handshake and each
+   * request, and tells whether the swarm currently lets the node act in its role.
    */
   public static CompletionStage<ControlServer> start(
       ClassicActorSystemProvider system,

@@ -56,9 +56,7 @@ public final class SelfRenewalClient implements RenewalClient {
     return issuer.thenCompose(local -> local.issue(request)).thenApply(this::requireValid);
   }
 
-  /**
-   * Rejects a new certificate that is invalid too, as with an expired root or a skewed CA clock.
-   */
+  /** Rejects a new certificate that is invalid too, as with an expired root or a wrong clock. */
   private RenewalResponse requireValid(RenewalResponse issued) {
     X509Certificate leaf = Pem.firstCertificate(issued.chain());
     Instant begins = leaf.getNotBefore().toInstant();

@@ -48,7 +48,7 @@ public final class FailedOutputs {
     this.calls = calls;
   }
 
-  /** Starts reading in the background. Prefers the container's ID: the next task may rename it. */
+  /** Starts reading in the background, by container ID if known: the next task may rename it. */
   public synchronized void capture(AssignedTask task, TaskStatus status) {
     if (LastOutputLabel.allows(task.serviceLabels()) && !cache.containsKey(task.id())) {
       cache.put(
@@ -62,7 +62,7 @@ public final class FailedOutputs {
     }
   }
 
-  /** Completes when the task's logs are no longer being read; true if they were read. */
+  /** Completes when the read of the task's logs has ended; with true if it succeeded. */
   public CompletableFuture<Boolean> awaitCapture(TaskId task) {
     CompletableFuture<TaskOutput> capture = cachedFor(task);
     return capture == null

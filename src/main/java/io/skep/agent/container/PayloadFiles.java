@@ -48,13 +48,10 @@ public final class PayloadFiles {
       String kind, String name, Payload payload, FileTarget file, Path target) {}
 
   /**
-   * Writes the files of a task.
-   *
-   * @param spec the task's spec with its templates expanded
-   * @param confinement supplies the engine's user namespace mapping; called only if there are files
-   * @return one bind mount for each file
-   * @throws TemplateException if a payload is missing, a template cannot be expanded, or the owner
-   *     of a file is not a number
+   * Writes the files of a task, whose spec has its templates expanded, and returns a bind mount for
+   * each. Calls {@code confinement}, for the engine's user namespace mapping, only if there are
+   * files. Throws {@link TemplateException} if a payload is missing, a template cannot be expanded,
+   * or the owner of a file is not a number.
    */
   List<Mount> write(AssignedTask task, ContainerSpec spec, Supplier<Confinement> confinement) {
     List<PayloadFile> files = files(task, spec);
@@ -162,7 +159,7 @@ public final class PayloadFiles {
     return tmpfs.has(task.id().value());
   }
 
-  /** Links the directory that a reused container mounts, its original task's, to this task's. */
+  /** Lets a task reuse a container, by linking the directory it mounts to this task's files. */
   void linkForReuse(AssignedTask task, String originalTaskId) {
     tmpfs.link(originalTaskId, task.id().value());
   }
@@ -198,7 +195,7 @@ public final class PayloadFiles {
     }
     Optional<Payload> payload =
         task.dependencies().payloads().stream()
-            .filter(each -> each.object().equals(kind + "|" + id))
+            .filter(each -> each.object().equals(kind + "|" + id)) // as in secret|ID
             .findFirst();
     String target = Objects.requireNonNullElse(file.name(), "");
     files.add(

@@ -15,9 +15,7 @@ import java.util.Optional;
 record ReusedContainer(Engine engine, AssignedTask task) {
   /**
    * Replaces the task's new container with the previous one, unless the new one was started.
-   * Blocks.
-   *
-   * @return the reason to show if the previous container is gone or its settings differ
+   * Blocks. Returns the reason to show if the previous one is gone or its settings differ.
    */
   Optional<String> tryReuse() {
     String id = task.dependencies().previousContainer();

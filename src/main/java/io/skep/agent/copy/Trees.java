@@ -66,7 +66,7 @@ public final class Trees {
     }
   }
 
-  /** Returns the space that a copy may use on the directory's file system. */
+  /** Returns the space that a volume copy may use on the directory's file system. */
   public static FreeSpace freeSpace(Path directory) throws IOException {
     try (Kernel kernel = new Kernel();
         Directory opened = Directory.open(kernel, directory)) {

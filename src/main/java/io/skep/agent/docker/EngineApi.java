@@ -33,9 +33,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client for the engine, using the highest API version that both sides support.
- *
- * <p>Calls block and may be interrupted. Throws {@link EngineException}.
+ * An HTTP client for Docker Engine, using the highest API version that both sides support. Calls
+ * block, may be interrupted, and throw {@link EngineException}.
  */
 final class EngineApi implements Closeable {
   static final ObjectMapper JSON =
@@ -103,7 +102,6 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Iterates over the JSON objects of a streaming response. */
   static MappingIterator<JsonNode> values(Response response) throws IOException {
     return JSON.readerFor(JsonNode.class).readValues(response.getBody());
   }
@@ -176,7 +174,7 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Wraps a connection failure. Resets the API version, as the engine may return upgraded. */
+  /** Wraps a connection failure. Forgets the API version, in case the engine is being upgraded. */
   EngineException connectionFailed(Throwable cause) {
     version = null;
     String message = Objects.requireNonNullElse(cause.getMessage(), "the connection was closed");
@@ -214,11 +212,10 @@ final class EngineApi implements Closeable {
   }
 
   /**
-   * Prefixes a registry's error with {@code unauthorized} or {@code denied}, as the classic image
-   * store does. The containerd store passes on only the registry's message or status line, from
-   * which {@link io.skep.model.image.PullFailure} could not recognize a rejected login.
-   *
-   * @param status the HTTP status of the engine's response
+   * Prefixes a registry's error in an engine response with {@code unauthorized} or {@code denied},
+   * as the classic image store does. The containerd store passes on only the registry's message or
+   * status line, in which {@link io.skep.model.image.PullFailure} cannot recognize a rejected
+   * login.
    */
   static String withRegistryErrorCode(int status, String message) {
     Matcher line = REGISTRY_STATUS.matcher(message);
@@ -252,7 +249,7 @@ final class EngineApi implements Closeable {
     return SocketChannel.open(address);
   }
 
-  /** Pings the engine on a new connection. Connecting is no proof, as systemd holds the socket. */
+  /** Pings on a new connection. Connecting alone proves nothing: systemd keeps the socket open. */
   private boolean isListening() {
     try (SocketChannel channel = connect();
         Selector selector = Selector.open()) {

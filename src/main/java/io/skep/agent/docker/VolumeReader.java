@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Tells from the engine's description of a volume whether its data is local or remote. */
+/** Tells from Docker Engine's description of a volume whether its data is local or remote. */
 final class VolumeReader {
   private VolumeReader() {}
 

@@ -85,9 +85,8 @@ public final class HostIpv6 {
   }
 
   /**
-   * Like {@link #keepAcceptingRa}, for use after a reboot at which the engine turned forwarding on
-   * for the swarm before this daemon started. Returns the uplinks that lost their advertised
-   * routes.
+   * Like {@link #keepAcceptingRa}, for a reboot at which Docker Engine turned forwarding on for the
+   * swarm before the Skep daemon started. Returns the uplinks that lost their advertised routes.
    */
   public static synchronized List<String> restoreAcceptRa() throws IOException {
     if (!OverlayNames.hasIpv6() || wasForwardingOff() || !isForwarding()) {
@@ -119,7 +118,6 @@ public final class HostIpv6 {
     }
   }
 
-  /** Returns the path of an interface's IPv6 sysctl. */
   public static String sysctlPath(String device, String name) {
     return CONF_DIR + device + "/" + name;
   }

@@ -5,7 +5,7 @@ import io.skep.protocol.AgentAnswer;
 import java.util.List;
 import java.util.Optional;
 
-/** Lets the agent query the health of its host, and tell the daemon when it rejects the leader. */
+/** Lets the agent query its host's health, and tell the Skep daemon when it rejects the leader. */
 public interface HostCheck {
   /** Returns the host's problems, such as a full disk, but not the Docker Engine's. May block. */
   List<NodeCondition> findConditions();

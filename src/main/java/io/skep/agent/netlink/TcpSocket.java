@@ -27,11 +27,7 @@ public record TcpSocket(int port, boolean listening, Traffic sent, Traffic recei
   private static final int TCPI_BYTES_RECEIVED_OFFSET = 128;
   private static final int TCPI_BYTES_SENT_OFFSET = 200;
 
-  /**
-   * The data of one direction.
-   *
-   * @param idleMillis the time since the last data, or since the connection was established
-   */
+  /** One direction; idle since its last data, or else since the connection was established. */
   public record Traffic(long bytes, long idleMillis) {}
 
   /** Reads the sockets in the network namespace of a process; throws if the process has ended. */

@@ -21,10 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The agent's local store, with one JSON file for each task. Credentials are not stored.
- *
- * <p>Reading throws {@link UncheckedIOException}; a file that cannot be parsed is renamed and
- * reported. Writing never throws: see {@link StoreFiles}.
+ * The agent's local store, with one JSON file for each task. Credentials are not stored. Reading
+ * throws {@link UncheckedIOException}; a file that cannot be parsed is renamed and reported.
+ * Writing never throws: see {@link StoreFiles}.
  */
 public final class TaskStore {
   private static final String SUFFIX = ".json";
@@ -58,8 +57,7 @@ public final class TaskStore {
    * @param unreadable files that could not be parsed, with the reason
    * @param term the highest Raft term from which this node has accepted assignments
    * @param logPosition the position of the leader's event log at the last accepted assignments
-   * @param tasksMissingPayloads tasks with a container whose secrets and configs are no longer in
-   *     memory
+   * @param tasksMissingPayloads tasks with a container whose secrets and configs left memory
    */
   public record Contents(
       List<StoredTask> tasks,
@@ -125,7 +123,7 @@ public final class TaskStore {
     }
   }
 
-  /** Reads the node IDs that a restore from a backup left; NONE if this node was not restored. */
+  /** Reads the swarm's node IDs from before a restore from backup; NONE if there was none. */
   public FormerNodes readFormerNodes(List<String> unreadable) {
     try {
       byte[] content = files.read(FormerNodes.FILE).orElse(null);
@@ -141,7 +139,7 @@ public final class TaskStore {
         new String(files.read(LOG_POSITION_FILE).orElse(new byte[0]), StandardCharsets.UTF_8));
   }
 
-  /** Treats a damaged file as missing, because the engine supplies a new description. */
+  /** Treats a damaged file as missing, because Docker Engine supplies a new description. */
   private Optional<NodeDescription> readDescription() throws IOException {
     try {
       byte[] content = files.read(DESCRIPTION_FILE).orElse(new byte[0]);

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's end of one image or volume transfer: connection, thread, progress. Thread-safe. */
+/**
+ * This node's end of one transfer of an image or volumes (the {@link Cargo}), which a {@link
+ * Carrier} sends or receives. Both ends connect to a manager, the relay. Thread-safe.
+ */
 final class TransferEnd implements Link {
   private static final Logger LOG = LoggerFactory.getLogger(TransferEnd.class);
 
@@ -42,12 +45,10 @@ final class TransferEnd implements Link {
     return request;
   }
 
-  /** Completes when the carrier has returned. */
   CompletableFuture<Boolean> ended() {
     return ended.copy();
   }
 
-  /** Connects and runs the carrier on the calling thread. */
   <C extends Cargo> void run(NodeTransfers.Dialer dialer, Carrier<C> carrier) {
     thread = Thread.currentThread();
     boolean succeeded = false;

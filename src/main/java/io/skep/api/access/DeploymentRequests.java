@@ -46,7 +46,7 @@ final class DeploymentRequests {
 
   static RequestActions deploy(RequestContext context) throws IOException {
     JsonNode body = body(context);
-    // Query the nodes' images first, because rights and approvals must cover a rebuilt image too.
+    // Ask the nodes for their images first: rights and approvals must cover a rebuilt image too.
     Drafter drafter =
         ApiException.await(
             Drafts.ofStack(
@@ -98,8 +98,8 @@ final class DeploymentRequests {
   }
 
   /**
-   * The deployment's author may roll it back without a new approval, because the rollback was
-   * approved with it. Stopping it halfway was not.
+   * The deployment's author may roll it back without a second user's approval, because the rollback
+   * was approved with it. Stopping it halfway was not.
    */
   static RequestActions cancel(RequestContext context) throws IOException {
     boolean rollsBack = body(context).path("rollback").asBoolean(true);
@@ -141,6 +141,7 @@ final class DeploymentRequests {
         Instant.now(), context.request().principal(), Cause.event(context.view().index()));
   }
 
+  /** Finds the deployment and puts its ID in the path, so that the handler gets the same one. */
   private static FoundDeployment pinDeployment(RequestContext context) {
     HistoryVisibility visibility =
         new HistoryVisibility(context.request().principal().subject(), context.rights());
@@ -176,7 +177,6 @@ final class DeploymentRequests {
         .harmlessIf(!draft.problems().isEmpty() || !draft.changes().hasChanges());
   }
 
-  /** Returns the parts of the draft that the client may not read. */
   private static List<Hidden> hiddenParts(RequestContext context, Draft draft) {
     return Stream.of(Hidden.values())
         .filter(each -> !actionsToSee(each, draft).stream().allMatch(context.rights()::allows))

@@ -51,6 +51,7 @@ final class PromotionRequests {
     List<String> changes = new ArrayList<>();
     for (ServiceId id : ids) {
       Service service = context.view().service(id).orElseThrow().value();
+      // since() is the revision that introduced the canaries' spec.
       long revision = service.waitingCanaries().map(CanaryPhase::since).orElse(service.revision());
       revisions.put(id.value(), revision);
       changes.add("promote revision " + revision + " of " + service.name());

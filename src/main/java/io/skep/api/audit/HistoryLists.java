@@ -15,10 +15,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Builds JSON responses with a list that is read lazily from the event history. A large list is
- * streamed at the client's pace, so that it need not fit in memory.
- *
- * @param diskExecutor runs tasks that read from disk
+ * Builds JSON responses with a list that is read lazily from the event history on disk. A large
+ * list is streamed as fast as the client reads it, so that it need not fit in memory.
  */
 public record HistoryLists(Executor diskExecutor) {
   private static final Optional<String> JSON = Optional.of("application/json");

@@ -25,7 +25,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code POST /skep/v1/data/prune}: removes unused copies of local volumes, where that is safe. */
+/**
+ * {@code POST /skep/v1/data/prune}: removes unused copies of local volumes, where that is safe. In
+ * the response, {@code kept} is the reason why a copy stays, and {@code unique} says that it may
+ * hold data that its slots (replica positions, such as {@code db.1}) no longer have.
+ */
 record CopyPruning(Gate gate) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
@@ -61,7 +65,7 @@ record CopyPruning(Gate gate) implements Handler {
     return done.thenApply(_ -> ApiResponse.json(200, response));
   }
 
-  /** Removes one copy, after a fresh check of the nodes and then of the current view. */
+  /** Removes one copy, after a fresh check of the nodes and then of the current swarm state. */
   private CompletionStage<ObjectNode> remove(
       ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
     CopyRemoval planned = new CopyRemoval(DataRoutes.localData(swarm), copy);

@@ -84,10 +84,9 @@ public final class ForwardedRequest {
     this.materializer = materializer;
   }
 
-  /** The result of forwarding a request. */
   sealed interface Outcome {}
 
-  /** The leader responded. For a write, this manager's view has caught up or the wait timed out. */
+  /** The leader responded. For a write, this manager has caught up or the wait timed out. */
   record Answered(ApiResponse response) implements Outcome {}
 
   /** The manager is not the leader or not reachable. The request was not executed. */
@@ -105,11 +104,8 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Sends a request to the leader.
-   *
-   * @param extraHeaders additional headers: the request's id, and the index from which to search
-   *     for its result if it was sent to another leader before
-   * @return a stage that never fails
+   * Sends a request to the leader; the result never fails. The extra headers are the request's id,
+   * and the index from which to search for its result if it was sent to another leader before.
    */
   CompletionStage<Outcome> send(
       InetSocketAddress leader, ApiRequest request, Map<String, String> extraHeaders) {
@@ -140,9 +136,8 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Asks the leader for the index of the last event in its log.
-   *
-   * @return empty if the manager asked is not the leader. Fails if it does not respond.
+   * Asks the leader for the index of the last event in its log; empty if that manager is not the
+   * leader. Fails if it does not respond.
    */
   CompletionStage<OptionalLong> queryLastIndex(InetSocketAddress leader) {
     return client
@@ -159,7 +154,6 @@ public final class ForwardedRequest {
             });
   }
 
-  /** The index of the last event, from the response's header. */
   private static OptionalLong lastIndex(HttpResponse leaderResponse) {
     return leaderResponse
         .getHeader(INDEX)
@@ -210,10 +204,9 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Whether the request cannot have been executed because no connection was made. A connection that
-   * was reset fails with the same exception class, but its request may have been executed.
-   * Repeating it would then fail, and the client would wrongly conclude that its write was not
-   * executed.
+   * Whether the request cannot have been executed because no connection was made. A reset
+   * connection fails with the same exception class, but its request may have been executed.
+   * Repeating it would then fail, and the client would wrongly conclude that it was not executed.
    */
   static boolean wasNeverSent(@Nullable Throwable failure) {
     return failure instanceof ConnectException
@@ -284,10 +277,8 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Executes a request that another manager has forwarded.
-   *
-   * @param journal provides the index that the other manager's view must reach before its client
-   *     gets the response
+   * Executes a request that another manager has forwarded. The response carries the log index that
+   * the other manager must reach before it passes the response on to its client.
    */
   public static CompletionStage<HttpResponse> receive(
       ControlRequest request, ForwardedApi api, SwarmJournal journal, AbandonedRequests abandoned) {
@@ -313,7 +304,7 @@ public final class ForwardedRequest {
 
   /**
    * The client as stated by the forwarding manager, marked with that manager's id. If the manager
-   * states anything else than a client, it acts as itself.
+   * states anything other than a client, it acts as itself.
    */
   private static Principal principal(ControlRequest request) {
     NodeId manager = request.identity().node();

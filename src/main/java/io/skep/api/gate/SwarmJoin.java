@@ -4,15 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A validated request to join a swarm.
+ * A validated request to join a swarm. The hosts are IP addresses.
  *
- * @param listenHost an IP address, 0.0.0.0 for all
- * @param advertiseHost the IP address at which other nodes reach this one; null to choose one
- * @param advertisePort the port at that address, by default the listen port
+ * @param advertiseHost where other nodes reach this one; null to choose an address
  * @param managers addresses of managers, {@code host:port} each; at least one
  * @param token as given; its format is not checked yet
- * @param availability active, pause or drain
- * @param dataPathHost the IP address for container traffic; null for the advertised one
+ * @param dataPathHost the address for container traffic; null for the advertised one
  */
 public record SwarmJoin(
     String listenHost,

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 /**
  * {@code GET /skep/v1/doctor}: runs the diagnostic checks of this node for {@code skep doctor}.
  *
- * @param settings supplies the daemon settings that differ from the defaults
+ * @param settings supplies the Skep daemon's settings that differ from the defaults
+ * @param visibility hides what the caller has no permission to read
  */
 public record DoctorRoute(
     Doctor doctor,
@@ -105,7 +106,7 @@ public record DoctorRoute(
         .toList();
   }
 
-  /** Returns an empty list if the engine does not respond, which a separate check reports. */
+  /** Returns an empty list if Docker Engine does not respond, which a separate check reports. */
   private List<SocketChecks.Container> runningContainers() {
     try {
       return Json.tree(

@@ -23,15 +23,9 @@ public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
   private final HealthVisibility visibility;
-  private final Supplier<List<DutyStatus>> duties;
-  private final Supplier<List<String>> warnings;
+  private final Supplier<List<DutyStatus>> duties; // the leader's control loops; empty elsewhere
+  private final Supplier<List<String>> warnings; // these leave the status "ok"
 
-  /**
-   * Creates the routes.
-   *
-   * @param warnings messages for the operator that leave the status "ok"
-   * @param duties the status of the leader's control loops; empty on other nodes
-   */
   public HealthRoutes(
       Health health,
       Metrics metrics,
@@ -53,8 +47,8 @@ public final class HealthRoutes {
   }
 
   /**
-   * The response has the status of each component. All problems are also joined in {@code message},
-   * the field for errors in Docker's API.
+   * Responds with the status of each component in {@code parts}, and a command to try in {@code
+   * next}. All problems are also joined in {@code message}, the field for errors in Docker's API.
    */
   private CompletionStage<ApiResponse> health(ApiRequest request) {
     return health

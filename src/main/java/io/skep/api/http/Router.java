@@ -7,10 +7,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The routes that Skep handles itself; all other requests go to the engine.
- *
- * <p>Routes are tried in the order in which they were added, so literal paths must come before
- * those with named parts.
+ * The routes that Skep handles itself; all other requests go to Docker Engine. Routes are tried in
+ * the order in which they were added, so literal paths must precede those with named parts.
  */
 public final class Router {
 
@@ -56,9 +54,7 @@ public final class Router {
     private Builder() {}
 
     /**
-     * Adds the routes of another router.
-     *
-     * @param wrap creates the new handler of a route from its method and its old handler
+     * Adds another router's routes, with each handler replaced by {@code wrap(method, handler)}.
      */
     public Builder include(Router other, BiFunction<String, Handler, Handler> wrap) {
       for (Route route : other.routes) {

@@ -27,7 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code GET /skep/v1/nodes/{id}/drain-plan}: predicts what draining a node would do. */
+/**
+ * {@code GET /skep/v1/nodes/{id}/drain-plan}: predicts what draining a node would do. In the
+ * response, {@code deadlineAfter} is in seconds, {@code moves} are task starts and stops, and
+ * {@code leavesData} and {@code withData} list services that would leave local volumes behind.
+ */
 public record DrainPlanRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(

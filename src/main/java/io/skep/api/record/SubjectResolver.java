@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class SubjectResolver {
   private static final Logger LOG = LoggerFactory.getLogger(SubjectResolver.class);
 
-  /** Short, because the engine may hang on the very container that the client wants to kill. */
+  /** Short, because Docker Engine may hang on the very container that the client wants to kill. */
   private static final long TIMEOUT_SECONDS = 5;
 
   /** The object that a request refers to; unknown fields are empty. */
@@ -58,6 +58,7 @@ final class SubjectResolver {
                   inspect("/containers/", nameOrId, "/json").map(SubjectResolver::container);
               case "image" -> inspect("/images/", nameOrId, "/json").map(it -> image(nameOrId, it));
               case "network" -> swarmNetwork(nameOrId).or(() -> localNetwork(nameOrId));
+              // The stored logs of a service's failed tasks.
               case "last output" -> service(nameOrId);
               default -> Optional.empty();
             };
@@ -118,7 +119,6 @@ final class SubjectResolver {
     return lifecycle.manager().map(swarm -> swarm.view().current());
   }
 
-  /** Returns the names of all containers of the engine, by their ids. */
   Map<String, String> containerNames() {
     Map<String, String> names = new HashMap<>();
     for (JsonNode each : read("/containers/json?all=1").orElse(MissingNode.getInstance())) {

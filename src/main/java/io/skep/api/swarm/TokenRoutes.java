@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /skep/v1/tokens}: limited join tokens, which expire and admit only a given number of
- * nodes. A token is returned once, when it is created; only its fingerprint is stored.
+ * {@code /skep/v1/tokens}: join tokens that expire and admit only a given number of nodes, called
+ * {@link JoinPass}es. A token is returned once, on creation; only its fingerprint is stored.
  */
 public final class TokenRoutes {
   private static final String PATH = "/skep/v1/tokens";

@@ -38,7 +38,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, services and problems. */
+/**
+ * {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, services and problems.
+ * {@code slots} ("keepers") are the replicas that picked a volume from its group and get it again.
+ * An attachment is {@code presumed} if it is only assumed because the log may have lost events.
+ */
 public record VolumeOverview(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/volumes", LimitedReads.reading(gate, gate.ofView(VolumeOverview::list)));

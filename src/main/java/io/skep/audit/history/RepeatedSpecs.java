@@ -23,17 +23,14 @@ public final class RepeatedSpecs {
     return after.equals(before) && !after.runsToCompletion();
   }
 
-  /** Whether both have the same task spec, ignoring restarts by {@code --force}. */
   static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
     return withoutForceUpdate(one.taskTemplate()).equals(withoutForceUpdate(other.taskTemplate()));
   }
 
-  /** Returns the task spec with its {@code --force} counter reset. */
   public static Optional<TaskSpec> withoutForceUpdate(@Nullable TaskSpec spec) {
     return Optional.ofNullable(spec).map(each -> each.withForceUpdate(0));
   }
 
-  /** Returns the service spec that an event sets; empty if it sets none. */
   public static Optional<ServiceSpec> specOf(Object event) {
     return Optional.ofNullable(
         switch (event) {
@@ -46,9 +43,7 @@ public final class RepeatedSpecs {
 
   /**
    * Returns the event that introduced the spec which this event repeats; empty if the spec is new.
-   *
-   * @param taskSpecOnly whether to compare only the task spec, so that scaling and restarts are
-   *     repeats
+   * With {@code taskSpecOnly}, scaling and restarts count as repeats too.
    */
   static Optional<LoggedEvent> origin(
       EventHistory history, LoggedEvent event, boolean taskSpecOnly) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public final class Restores {
   private Restores() {}
 
-  /** Returns the first event of each restore, the oldest first; reads from disk. */
+  /** Reads from disk the first event of each restore, which marks a new branch of the log. */
   public static Stream<LoggedEvent> firstEvents(EventHistory history) {
     return history
         .of(EntityKind.SWARM.persistenceId("swarm"))

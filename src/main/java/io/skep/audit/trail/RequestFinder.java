@@ -32,7 +32,7 @@ final class RequestFinder {
     this.history = history;
   }
 
-  /** Returns the request's ID; empty if retention has removed an event in the chain. */
+  /** Returns the request's ID; empty if an event in the chain was deleted or emptied as too old. */
   String find(LoggedEvent event) {
     String request = search(event);
     cache.put(event.index(), request);

@@ -115,7 +115,7 @@ final class TrailWriter implements Runnable {
     return true;
   }
 
-  /** Prepares the tables. A keyspace from an earlier release has only the wide ones. */
+  /** Prepares the tables. Old keyspaces have only the "wide" ones, with unbounded partitions. */
   private List<TrailTables> tables(CqlSession session) {
     String keyspace = config.cassandra().keyspace();
     if (!config.wideTables()) {
@@ -145,7 +145,7 @@ final class TrailWriter implements Runnable {
 
   /**
    * Whether the tables were written from this swarm's log. If this swarm was restored as a separate
-   * copy, progress within the restored events belongs to the original swarm's trail.
+   * copy, progress up to the index at which it forked belongs to the original swarm's trail.
    */
   private boolean isOfThisLog(Progress progress) {
     return progress.index() > live.current().separatedAfter()
@@ -187,6 +187,7 @@ final class TrailWriter implements Runnable {
       String request = requests.find(event);
       Instant time = event.recorded().meta().time();
       Instant now = clock.instant();
+      // An emptied event is one whose content was deleted as too old.
       if (!rowTtl.isExpired(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
         TrailRow row = TrailRow.of(view, event, request);
         OptionalInt ttl = rowTtl.seconds(time, now);

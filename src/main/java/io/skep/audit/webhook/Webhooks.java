@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * and needs no buffer. The next leader continues from the cursors in the log. Thread-safe.
  */
 public final class Webhooks {
-  /** The dependencies of the senders; the decrypter opens the signing secrets. */
+  /** The dependencies of the senders; the decrypter is for the signing secrets. */
   public record Context(
       LiveView view,
       EventHistory history,
@@ -55,7 +55,7 @@ public final class Webhooks {
   private final Map<SubscriptionId, WebhookSender> running = new HashMap<>();
   private boolean isLeader;
 
-  /** Creates a stopped instance. A sender that fails calls {@code failed}, and restarts. */
+  /** Creates a stopped instance. A sender that fails calls {@code onFailure}, and restarts. */
   public Webhooks(Context context, Consumer<Throwable> onFailure) {
     this.onFailure = onFailure;
     this.context = context;
@@ -81,6 +81,7 @@ public final class Webhooks {
     Meta meta = context.meta();
     CompletableFuture<?>[] all =
         context.view().current().shared().subscriptions().keySet().stream()
+            // Acknowledges nothing new, but has the batched acknowledgements stored at once.
             .map(id -> context.commands().subscription(id, new Acknowledge(0, true), meta))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new);

@@ -11,7 +11,7 @@ import io.skep.model.spec.validation.SwarmSpecs;
 import java.time.Instant;
 import java.util.Objects;
 
-/** The tokens and the key that a client wants to rotate with an update of the swarm. */
+/** Which join tokens and keys a client wants to rotate with an update of the swarm. */
 public record KeyRotation(boolean workerToken, boolean managerToken, boolean unlockKey) {
   /**
    * Returns the command for a swarm update, with the new tokens and keys that the update needs.

@@ -1,4 +1,4 @@
-/** The connection to the daemon, and the arguments that many commands share. */
+/** The connection to the Skep daemon, and the arguments that many commands share. */
 @NullMarked
 package io.skep.cli.client;
 

@@ -83,7 +83,6 @@ record Shell(Path directory, Map<String, String> variables, InputStream input) {
             script + "exec \"$@\"\n");
   }
 
-  /** Quotes a word for a POSIX shell. */
   static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }

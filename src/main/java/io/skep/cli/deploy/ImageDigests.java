@@ -34,9 +34,7 @@ final class ImageDigests {
 
   /**
    * Adds the resolved {@code images} to a deploy request, and the registries' errors as hints, so
-   * that the manager can decide how to proceed.
-   *
-   * @param built the locally built images, which must not be looked up
+   * that the manager can decide how to proceed. Skips the images that were {@code built} locally.
    */
   static void addTo(ObjectNode body, ApiClient client, Set<String> built) {
     Map<String, CompletableFuture<JsonNode>> lookups = new TreeMap<>();
@@ -74,7 +72,7 @@ final class ImageDigests {
     } catch (CommandFailed failure) {
       String message = PlainText.shortened(String.valueOf(failure.getMessage()), MAX_ERROR_LENGTH);
       return failure.status() == 0 || message.startsWith("authorization denied")
-          ? NO_RESPONSE // This error is not from the registry.
+          ? NO_RESPONSE // Not the registry's error; status 0 is no response.
           : TextNode.valueOf(withStatusPrefix(failure.status(), message));
     } catch (IOException e) {
       return NO_RESPONSE;

@@ -124,6 +124,7 @@ public final class RebootCommand implements Callable<Integer> {
           volumes
               .valueStream()
               .filter(it -> it.at("/node/id").asText().equals(node.id()))
+              // Tasks with the data policy "freely" may start elsewhere without their data.
               .filter(it -> !it.path("policy").asText().equals("freely"))
               .flatMap(it -> it.path("users").valueStream())
               .filter(user -> user.path("exists").asBoolean() && user.path("slot").asLong() > 0)

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Sets up and runs backups on managers, encrypted for a key that only this machine stores. */
+/** Sets up and runs backups on managers, encrypted for an age key that only this machine stores. */
 record SwarmBackups(String context, Consumer<String> progress) {
   private static final String REMOTE_DIRECTORY = "/var/backups/skep";
 

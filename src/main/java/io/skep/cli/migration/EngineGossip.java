@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Waits on the gossip among Docker Swarm's engines, which their overlay networks depend on. */
+/**
+ * Waits on the gossip among Docker Swarm's engines, which their overlay networks depend on. {@link
+ * Progress#await} polls until the list of things that are waited for is empty.
+ */
 record EngineGossip(ApiClient engine, Progress progress) {
   static final int PORT = 7946;
 

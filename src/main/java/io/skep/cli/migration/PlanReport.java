@@ -40,6 +40,7 @@ record PlanReport(ObjectNode json) {
     return new PlanReport(json);
   }
 
+  // The saved manager is the node that migrates first; the others join at its address.
   static String commandFor(SavedSwarm saved, Inventory.Node node) {
     return node.id().equals(saved.manager())
         ? "skep migrate start"

@@ -24,9 +24,8 @@ import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Stores a {@link SavedSwarm} as JSON in a file that is encrypted with the age format.
- *
- * @param key the file with the secret key, which the first write creates
+ * Stores a {@link SavedSwarm} as JSON in a file that is encrypted with the age format. The first
+ * write creates the file {@code key} with the secret key.
  */
 record SavedSwarmFile(Path file, Path key) {
   private static final String VERSION_FIELD = "skepMigration";

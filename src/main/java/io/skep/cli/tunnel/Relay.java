@@ -76,7 +76,7 @@ final class Relay {
     }
   }
 
-  /** Copies client to peer, then only half-closes, as the client may still await a response. */
+  /** Copies the client's data upstream, then only half-closes, as a response may be pending. */
   private static void send(SocketChannel client, Peer peer) {
     try (Closeable _ = peer.outputCloser()) {
       OutputStream out = peer.out();

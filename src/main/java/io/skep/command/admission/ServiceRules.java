@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the names and ports of services are unique, and that everything that a spec refers to
- * exists.
+ * exists. An {@link AdmissionRule} is the locks that a command takes, and a check that then runs on
+ * the latest view (snapshot of the swarm state).
  *
  * <p>This applies to every spec that takes effect, including an earlier one on a rollback: its
  * secret may have been removed, and another service may have its port.
@@ -57,7 +58,7 @@ public final class ServiceRules {
             latest -> rule.check(latest).or(() -> CanaryRules.check(latest, id, command, next)));
   }
 
-  /** Wraps the command, if necessary, so that it writes only events of the swarm's format. */
+  /** Wraps the command, if needed, so that its events fit the swarm's storage format version. */
   public static ServiceCommand forStorageFormat(SwarmView view, ServiceCommand command) {
     return view.allows(Feature.AUTOMATIC_UPDATES) ? command : new Plain(command);
   }
@@ -91,6 +92,7 @@ public final class ServiceRules {
     Endpoints.networks(spec)
         .forEach(
             each -> {
+              // The shared objects are the networks, secrets, configs and so on.
               NetworkId existing = Endpoints.idOf(each.target(), view.shared());
               String network = existing == null ? target(each) : existing.value();
               locks.shared(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);
@@ -122,9 +124,10 @@ public final class ServiceRules {
       case UpdateService update ->
           before == null ? update.spec() : AutomatedSpecs.updated(before, update);
       case ChangeAutomatically change -> AutomatedSpecs.clampReplicas(change.spec());
+      // a user's rollback to any revision
       case RevertService revert -> restoredSpec(before, revert.spec());
-      case RollBackService back -> previousSpec(before);
-      case FallBackService back -> fallbackSpec(before);
+      case RollBackService back -> previousSpec(before); // a user's rollback to the previous spec
+      case FallBackService back -> fallbackSpec(before); // the rollback of a failed update
       case Plain plain -> nextSpec(before, plain.command());
       case Addressed addressed -> nextSpec(before, addressed.command());
       case SetUpdateStatus set -> null;
@@ -177,7 +180,7 @@ public final class ServiceRules {
     for (NetworkAttachment each : Endpoints.networks(spec)) {
       NetworkId id = Endpoints.idOf(each.target(), view.shared());
       if (id == null) {
-        // The Docker engine's message for an unknown network.
+        // Docker Engine's message; false means that the engine, not a manager, reports it.
         String message = "network " + target(each) + " not found";
         return Optional.of(new SpecFault(false, Rejection.Code.UNKNOWN, message));
       }

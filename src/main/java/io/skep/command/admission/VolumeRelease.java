@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * The plan for a user's request to force a cluster volume off nodes that cannot confirm the
- * unmount. {@link VolumeRules} then checks that no known task is cut off.
+ * unmount. {@link VolumeRules} then checks that no known task loses its access.
  */
 public sealed interface VolumeRelease {
   /** The attachments to end; not empty. */
@@ -20,14 +20,12 @@ public sealed interface VolumeRelease {
   record Refused(String message) implements VolumeRelease {}
 
   /**
-   * Chooses the attachments to end.
-   *
-   * @param node a hostname, a node id or a prefix of one; empty for all nodes that are down or
-   *     removed, unless their hosts have rejoined
-   * @param withoutDriver whether the user declares them detached, so that the driver is not called
+   * Chooses the attachments to end. {@code node} is a hostname, a node id or a prefix of one; empty
+   * means all nodes that are down or removed, unless their hosts have rejoined. With {@code
+   * withoutDriver}, the user declares the volume detached, so the driver is not called.
    */
   static VolumeRelease of(SwarmView view, Volume volume, String node, boolean withoutDriver) {
-    if (volume.suspended()) {
+    if (volume.suspended()) { // no driver calls after a restore of the swarm
       return new Refused(new VolumeRejection.Suspended(volume.name()).message());
     }
     List<Attachment> matching = matching(volume.activeAttachments(), node);

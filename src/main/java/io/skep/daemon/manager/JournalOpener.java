@@ -37,10 +37,8 @@ public final class JournalOpener {
   }
 
   /**
-   * Opens the journal.
-   *
-   * @param nodeAuthorizer decides which nodes are managers
-   * @throws StartupException if it cannot be opened; for a damaged file, with its name and offset
+   * Opens the journal; {@code nodeAuthorizer} decides which nodes are managers. Throws {@link
+   * StartupException} on failure, for a damaged file with its name and offset.
    */
   public static SwarmJournal open(
       ActorSystem<?> actors,

@@ -12,8 +12,8 @@ import io.skep.daemon.peers.NodeContext;
 import io.skep.journal.SwarmJournal;
 
 /**
- * The components of a manager that serve past data: the last output of tasks, the event history,
- * its Merkle tree, backups, and the growth of the log.
+ * The components of a manager that serve past data: the last log lines of failed tasks, the event
+ * history, its Merkle tree, backups, and a meter of the event log's growth.
  */
 record ManagerHistory(
     LastOutput output,
@@ -32,6 +32,7 @@ record ManagerHistory(
                 new OutputExchange(context.client()),
                 OutputSettings.of(context.settings().all().getConfig("skep")),
                 context.clock()),
+            // The vault key encrypts secret values.
             new OutputFiles(context.directory(), context.keys().vault()));
     leader.output.complete(output);
     EventTree tree = ManagerFiles.openEventTree(context, journal);

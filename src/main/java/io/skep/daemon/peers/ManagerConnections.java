@@ -74,10 +74,8 @@ public final class ManagerConnections {
   private volatile Frame.Managers lastReceived = new Frame.Managers(0, null, null, List.of());
 
   /**
-   * Creates the connections; the session starts in {@link #start}.
-   *
-   * @param logs reads the logs of this node's tasks
-   * @param saveManagers stores the managers' addresses for the next start; called when they change
+   * Creates the connections; the session starts in {@link #start}. Calls {@code saveManagers} when
+   * the managers' addresses change, to store them for the next start.
    */
   public ManagerConnections(
       NodeContext context,
@@ -149,12 +147,13 @@ public final class ManagerConnections {
 
   /** Connects to the managers that were known when this node stopped. */
   public void start() {
+    // No term and no leader are known yet.
     link.tell(new AgentLink.ManagersKnown(new Frame.Managers(0, null, null, managers)));
   }
 
   /**
-   * Updates the managers' addresses from this node's own view. While a new manager has not joined
-   * the Raft group yet, its view may be outdated, so the previously known addresses are kept too.
+   * Updates the managers' addresses from this manager's own swarm state. Until it is a member of
+   * the Raft group, that state may be outdated, so the previously known addresses are kept too.
    */
   public void updateManagers(Frame.Managers update) {
     List<String> all =
@@ -192,7 +191,7 @@ public final class ManagerConnections {
     return lastReceived;
   }
 
-  /** The format number of the release whose defaults the swarm uses, as last received. */
+  /** The storage format version of the release whose default behavior the swarm uses. */
   public int defaults() {
     return defaults.get();
   }
@@ -202,7 +201,7 @@ public final class ManagerConnections {
     clocks = wrongClocks;
   }
 
-  /** The wrong clocks as last reported by the leader. */
+  /** The nodes with wrong clocks, as last reported by the leader. */
   public List<Frame.Clock> clocks() {
     return clocks;
   }
@@ -245,10 +244,8 @@ public final class ManagerConnections {
   }
 
   /**
-   * Passes the fingerprint of the certificate policy in this manager's view to the renewer. Other
-   * nodes receive it over their sessions, but the leader's own agent has no such session.
-   *
-   * @param fingerprint null when this manager is no longer the leader
+   * Passes the fingerprint of the certificate policy to the renewer; null when this manager stops
+   * leading. Other nodes receive it over their sessions, but the leader's own agent has none.
    */
   public void policy(@Nullable String fingerprint) {
     renewal.tell(new CertificateRenewer.PolicyAnnounced(fingerprint));
@@ -290,7 +287,7 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void cell(Frame.Cell cell) {
+    public void cell(Frame.Cell cell) { // a cell is a gossip group without the managers
       gossip.join(cell, update -> link.tell(new AgentLink.Report(update)));
     }
 
@@ -308,7 +305,7 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void pace(Frame.Pace pace) {
+    public void pace(Frame.Pace pace) { // a factor on intervals; grows with the swarm's size
 
       renewal.tell(
           new CertificateRenewer.SetPollInterval(

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The allowed values of a setting, inclusive, in milliseconds, bytes or as a count. Settings that
- * are not listed here are checked by the code that reads them.
+ * The allowed values of a setting, inclusive, in milliseconds, bytes or as a count. The keys are
+ * documented in {@code reference.conf}; those not listed here are checked where they are read.
  */
 record Range(long min, long max) {
   /** The longest delay, because timers count ticks in 32 bits and overflow a little later. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What {@code docker info} shows of a node that is in a swarm.
  *
  * @param manager null on workers
+ * @param managerIds the managers' node IDs, by address
  * @param connectionError why the node reaches no manager; empty if it does
  * @param raftJoinError the last refusal to add this new manager to the Raft group
  */
@@ -45,6 +46,7 @@ record DockerInfoStatus(
 
   private String localError() {
     String error =
+        // A manager is a "member" once it has joined the Raft group.
         manager == null || (!state.member() && !connectionError.isEmpty())
             ? connectionError
             : notLoadedReason().or(this::raftJoinMessage).orElse("");
@@ -73,7 +75,7 @@ record DockerInfoStatus(
         addressProblem -> connected ? addressProblem : addressProblem + ". " + ManagerHints.ADVICE);
   }
 
-  /** Why this manager's view has no data of the swarm yet; empty if it has, and on workers. */
+  /** Why this manager has not loaded the swarm state yet; empty if it has, and on workers. */
   private Optional<String> notLoadedReason() {
     return manager != null && state.member()
         ? manager.system().notLoadedReason()

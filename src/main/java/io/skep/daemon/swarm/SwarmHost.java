@@ -47,8 +47,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages this daemon's swarm membership: restores it at start-up, creates, joins and leaves
- * swarms, and changes the node's role. These operations run one at a time.
+ * Manages this Skep daemon's swarm membership: restores it at start-up, creates, joins and leaves
+ * swarms, and changes the node's role or addresses. These operations run one at a time.
  */
 public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmHost.class);
@@ -96,6 +96,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
                 this::enqueue));
   }
 
+  /** The storage format version of the release whose default behavior the swarm uses. */
   @Override
   public int defaults() {
     return snapshot().defaults(data.swarm());
@@ -164,11 +165,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     }
   }
 
-  /**
-   * Restores the node's state from before the last stop.
-   *
-   * @throws StartupException if the journal cannot be opened
-   */
+  /** Restores the node's saved state. Throws {@link StartupException} if its journal fails. */
   public void restore() {
     HostNameLookup.start();
     try {
@@ -233,7 +230,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /**
-   * Reads {@code changing} both before and after {@code swarmNode}, because the node would
+   * Reads {@code restartingState} both before and after {@code swarmNode}, because the node would
    * otherwise seem to be in no swarm if a restart begins or ends concurrently.
    */
   private DaemonState snapshot() {
@@ -261,7 +258,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         .orElseGet(SwarmLifecycle.super::makeRoom);
   }
 
-  /** This host's recorded volumes; read from disk while no node is running. */
+  /** The record of the local volumes that this host should have; read from disk if no node runs. */
   public ExpectedVolumeStore data() {
     return membership()
         .map(SwarmNode::data)

@@ -22,7 +22,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a deployment. A deployment fails at most once, and never resumes afterwards. */
+/**
+ * Turns the commands to a deployment into events, and applies those to its state. A deployment
+ * fails at most once, and never resumes afterwards. In commands and steps, {@code back} means "part
+ * of the rollback"; an "abandoned" deployment was cancelled without a rollback.
+ */
 public record DeploymentDecider(String id)
     implements Decider<DeploymentCommand, DeploymentEvent, Deployment> {
   @Override

@@ -4,11 +4,7 @@ import io.skep.model.NodeId;
 import io.skep.model.image.PinnedImage;
 import java.util.List;
 
-/**
- * An image that a deployment sends to nodes before it changes any service.
- *
- * @param nodes the nodes on which tasks with this image are expected to start
- */
+/** An image that a deployment first sends to the nodes on which it expects tasks to need it. */
 public record ImageStep(PinnedImage image, List<NodeId> nodes) {
   public static final String STEP_NAME_PREFIX = "image ";
 

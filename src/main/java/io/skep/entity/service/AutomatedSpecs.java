@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the spec that a user submits with the values that automation has set on the service: the
- * autoscaled replicas and the tracked image digest. Without automation, the spec is used as is.
+ * autoscaled replicas and the tracked image digest. Without automation, the spec is used as is. An
+ * update is {@code DECLARED} if it is a deploy of a whole spec, and {@code EDITED} if the client
+ * read the spec and changed it. A rebalance moves tasks to even out the nodes' load.
  */
 public final class AutomatedSpecs {
   private static final Placement EMPTY_PLACEMENT = new Placement(null, null, 0, null);
@@ -48,7 +50,6 @@ public final class AutomatedSpecs {
         && service.spec().label(RebalanceLabel.LABEL).isPresent();
   }
 
-  /** Returns the spec with its replicas clamped to its autoscaling bounds. */
   public static ServiceSpec clampReplicas(ServiceSpec spec) {
     return withReplicas(spec, spec.replicas().orElse(1L));
   }
@@ -97,8 +98,7 @@ public final class AutomatedSpecs {
 
   /**
    * Returns the replicas that an update requests; null if it leaves them to the autoscaler. A
-   * number that the client merely repeats, from its last deploy or from the spec that it read, is
-   * no request.
+   * number that only repeats the client's last deploy, or the spec that it read, is no request.
    */
   public static @Nullable Long requestedReplicas(Service service, UpdateService update) {
     Long explicit = explicitReplicas(update.spec());
@@ -139,13 +139,11 @@ public final class AutomatedSpecs {
     return Autoscaling.isRequested(current) && current.withMode(next.mode()).equals(next);
   }
 
-  /** Whether the specs of a scheduled job differ at most in the {@code --force} counter. */
   static boolean differsOnlyInForce(ServiceSpec current, ServiceSpec next) {
     return Schedule.isRequested(current)
         && withoutForceCounter(current).equals(withoutForceCounter(next));
   }
 
-  /** Returns the replicas that the spec states explicitly; null if it states none. */
   public static @Nullable Long explicitReplicas(ServiceSpec spec) {
     ServiceMode mode = spec.mode();
     Replicated replicated = mode == null ? null : mode.replicated();
@@ -154,6 +152,7 @@ public final class AutomatedSpecs {
 
   private static @Nullable Long replicasAt(Service service, long revision) {
     Automatic last = service.automation().automatic();
+    // from() is the number of replicas before the last automatic scaling.
     return last != null && revision < service.revision()
         ? last.from()
         : service.spec().replicas().orElse(null);

@@ -18,7 +18,7 @@ public sealed interface TaskCommand {
    * Assigns the task to a node.
    *
    * @param status the new status, with state ASSIGNED
-   * @param round null if no scheduling round is known
+   * @param round lets the scheduler's decision be replayed; null if unknown
    * @param addresses its addresses in overlay networks; null if it is in none
    * @param leftBehind the local volumes of its slot that stay on other nodes
    * @param volumes its cluster volumes

@@ -11,11 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs Docker's credential helpers for the daemon. Errors never quote what a helper prints, since
- * that may be a secret, and they reach logs and the errors of tasks.
- *
- * @param environment all variables that a helper gets
- * @param timeout after which a helper and its children are killed
+ * Runs Docker's credential helpers for the Skep daemon, with only this environment, and kills them
+ * and their children at the timeout. Errors never quote what a helper prints, since that may be a
+ * secret, and they reach logs and the errors of tasks.
  */
 record HelperProcesses(Map<String, String> environment, Duration timeout)
     implements DockerConfig.Helpers {

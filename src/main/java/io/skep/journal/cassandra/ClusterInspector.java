@@ -31,7 +31,7 @@ record ClusterInspector(CqlSession session, CassandraConfig config, NodeOutages 
     return ClusterRiskRules.of(facts(), config.datacenter());
   }
 
-  /** Why {@code require-sync} rejects this cluster, if it does. Some nodes may be down. */
+  /** Why the setting {@code require-sync} rejects this cluster, if it does. Nodes may be down. */
   Optional<String> syncRefusal() {
     var facts = facts();
     if (facts.nodes().stream().allMatch(node -> node.sync() instanceof Sync.Unreachable)) {

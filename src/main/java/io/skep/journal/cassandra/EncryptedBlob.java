@@ -5,13 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/**
- * An encrypted payload.
- *
- * @param serializerId the id of its Pekko serializer
- * @param manifest the type information of that serializer, may be empty
- * @param bytes the serialized payload, encrypted
- */
+/** An encrypted payload, with the id and the (possibly empty) manifest of its Pekko serializer. */
 record EncryptedBlob(int serializerId, String manifest, byte[] bytes) {
 
   void writeTo(DataOutputStream out) throws IOException {

@@ -43,9 +43,9 @@ final class JournalLoop implements Runnable {
 
   private @Nullable Connection connection;
   private @Nullable Batch batch;
-  private long openTerm;
+  private long openTerm; // the term in which this manager writes the log; 0 if none
   private Election openTermElection = Election.NONE;
-  private Election fencedElection = Election.NONE;
+  private Election fencedElection = Election.NONE; // the last one whose fencing was logged
   private long lastCheckNanos;
   private boolean keyspaceVerified;
 
@@ -80,9 +80,8 @@ final class JournalLoop implements Runnable {
   record Connection(Tables tables, LogTakeover takeover, Committer committer) {}
 
   /**
-   * The means to detect that Cassandra has lost events.
-   *
-   * @param reportWait how long the other managers need after an outage to report a loss
+   * Detects that Cassandra has lost events. The local tail is a copy of the newest rows on this
+   * disk; {@code reportWait} is how long other managers need after an outage to report a loss.
    */
   record LossDetection(LocalTail localTail, LogGuard guard, Supplier<Duration> reportWait) {}
 
@@ -90,7 +89,6 @@ final class JournalLoop implements Runnable {
     thread.start();
   }
 
-  /** Called when this manager has won an election. */
   void onElected(Election won) {
     elected = won;
     wake();
@@ -311,7 +309,7 @@ final class JournalLoop implements Runnable {
     LockSupport.parkNanos(this, RETRY_NANOS);
   }
 
-  /** Gives up leadership. Needed even if Raft has already reported losing it between two steps. */
+  /** Ends the leadership. Needed even if Raft has already reported losing it between two steps. */
   private void stepDown(WriteFencedException cause) {
     if (leading.isDone()) {
       leading = new CompletableFuture<>();

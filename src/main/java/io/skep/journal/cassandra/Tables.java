@@ -11,7 +11,7 @@ record Tables(
     LossReports reports) {
 
   static Tables prepare(CqlSession session, String keyspace, long partitionSize) {
-    var largeRows = new LargeRows(session, keyspace);
+    var largeRows = new LargeRows(session, keyspace); // size hints for paging
     return new Tables(
         new LogTable(session, keyspace, largeRows),
         new TermTable(session, keyspace),

@@ -7,14 +7,11 @@ import java.util.List;
 /** A change to the event store, replicated as part of a Raft log entry. */
 sealed interface Operation {
 
-  /** The id of the persistent entity that the operation belongs to. */
   String persistenceId();
 
   /**
-   * Writes events of one entity atomically.
-   *
-   * @param firstSequenceNr the sequence number of the first event, one more than the highest so far
-   * @param writer identifies the writer's instance, so that a retried write is recognized
+   * Writes events of one entity atomically, starting one above its highest sequence number. {@code
+   * writer} identifies the writer's instance, so that a retried write is recognized.
    */
   record WriteEvents(
       String persistenceId, long firstSequenceNr, String writer, List<EventBody> events)
@@ -36,19 +33,14 @@ sealed interface Operation {
 
   /**
    * Replaces the payloads of an entity's events with their digests. Also hides the events from the
-   * entity's recovery, and deletes its snapshots, up to {@code toSequenceNr}.
-   *
-   * @param toSequenceNr the sequence number of the last event to hide; 0 for none
+   * entity's recovery, and deletes its snapshots, up to {@code toSequenceNr} (0 for none).
    */
   record EmptyEvents(String persistenceId, long toSequenceNr, List<Digest> events)
       implements Operation {}
 
   /**
-   * The digest of an event's payload. The entry carries it because the state machine cannot decrypt
-   * payloads.
-   *
-   * @param index the event's index in the log
-   * @param sha256 32 bytes
+   * The digest of the payload of the event at a log index. The Raft entry carries it because the
+   * state machine cannot decrypt payloads.
    */
   record Digest(long index, byte[] sha256) {}
 
@@ -74,9 +66,8 @@ sealed interface Operation {
       implements Operation {}
 
   /**
-   * Starts a leader's term. Writes of earlier terms are rejected from then on.
-   *
-   * @param writtenAt epoch milliseconds, by the new leader's clock
+   * Starts a leader's term, at epoch milliseconds by its clock. Writes of earlier terms are
+   * rejected from then on.
    */
   record OpenTerm(long term, String node, long writtenAt) implements Operation {
     @Override

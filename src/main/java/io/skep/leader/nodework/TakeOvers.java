@@ -92,7 +92,7 @@ public record TakeOvers(Term term) implements NodeWork<TakeOvers.Container> {
         job.questions().ask(container.node(), request, ANSWER_TIMEOUT).answer();
     if (answer != null) {
       Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(steps.version()));
-      // If the outcome is not stored, the request is sent again.
+      // If the outcome is not stored before the command times out, the request is sent again.
       var _ =
           job.join(
               term.timed()

@@ -11,12 +11,11 @@ import java.util.function.LongSupplier;
 /**
  * The context that every control loop of the leader gets for one Raft term.
  *
- * @param view this manager's view of the swarm, which includes all events of earlier terms
- * @param commands sends commands without a timeout, because a planner would repeat a command that
- *     timed out but is still in progress
+ * @param view this manager's copy of the swarm state, which includes all events of earlier terms
+ * @param commands sends commands without a timeout, because a control loop would repeat a command
+ *     that timed out but is still in progress
  * @param timed the same, but commands time out after {@code skep.command.timeout}
  * @param committed the index of the last committed event
- * @param decrypter decrypts data that was encrypted with the swarm's cipher
  */
 public record Term(
     long number,

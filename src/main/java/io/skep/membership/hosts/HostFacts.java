@@ -10,10 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The facts about a host (system, addresses, state of Skep) that a script has gathered over SSH.
- *
- * @param login {@code USER@HOST}, as the user has given it
- * @param values the script's output lines, grouped by their first word
+ * The facts about a host (system, addresses, state of Skep) that a script has gathered over SSH as
+ * {@code login} (USER@HOST). The values are its output lines, grouped by their first word.
  */
 public record HostFacts(String login, Map<String, List<String>> values) {
   /** The host's local address of the SSH connection. */
@@ -25,10 +23,10 @@ public record HostFacts(String login, Map<String, List<String>> values) {
   /** A private address at which another host has reached this host's SSH server. */
   public static final String REACHED_AT = "reached-at";
 
-  /** The host's node ID, if its daemon responds and is in a swarm. */
+  /** The host's node ID, if its Skep daemon responds and is in a swarm. */
   public static final String NODE = "node";
 
-  /** The {@code LocalNodeState} of the host's daemon; empty if the daemon does not respond. */
+  /** The {@code LocalNodeState} of the host's Skep daemon; empty if it does not respond. */
   public static final String NODE_STATE = "node-state";
 
   /** The devices of container engines and hypervisors, whose addresses no other host reaches. */
@@ -55,7 +53,6 @@ public record HostFacts(String login, Map<String, List<String>> values) {
                         Collectors.toUnmodifiableList()))));
   }
 
-  /** Returns these facts with one more value. */
   public HostFacts with(String name, String value) {
     Map<String, List<String>> more = new HashMap<>(values);
     more.put(name, Stream.concat(all(name).stream(), Stream.of(value)).toList());

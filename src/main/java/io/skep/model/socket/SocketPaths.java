@@ -9,7 +9,7 @@ public final class SocketPaths {
   /** Where programs expect Docker's socket. */
   public static final String DEFAULT = "/run/docker.sock";
 
-  /** Where the engine listens while Skep has taken over the default path. */
+  /** Where Docker Engine listens while Skep has taken over the default path. */
   public static final String RELOCATED_ENGINE = "/run/docker-engine.sock";
 
   private SocketPaths() {}

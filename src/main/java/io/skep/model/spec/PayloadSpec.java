@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spec of a secret or a config without its payload, which is stored separately in encrypted
- * form.
+ * The spec of a secret or a config without its payload (content), which is stored separately and
+ * encrypted. {@link LogDriver} is used for its shape: a name and options.
  *
  * @param driver the driver that supplies the payload of a secret; always null for a config
  * @param templating the template language of the payload, which is expanded on the node

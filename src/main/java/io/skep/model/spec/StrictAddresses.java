@@ -47,7 +47,6 @@ public final class StrictAddresses {
             : halves.length == 2 && groups.size() < GROUPS);
   }
 
-  /** Whether the text is a CIDR block, such as {@code 10.1.0.0/24}. */
   public static boolean isBlock(String text) {
     Matcher parts = BLOCK.matcher(text);
     return parts.matches()

@@ -5,10 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Stands in for a Go struct in templates: a value with named fields.
- *
- * @param goType the name of the type in Go's error messages
- * @param fields strings, numbers, maps of strings, or nested structs
+ * Stands in for a Go struct in templates. {@code goType} is its name in Go's error messages; the
+ * fields are strings, numbers, maps of strings, or nested structs.
  */
 public record Struct(String goType, Map<String, Object> fields) {
   /** Copies the fields and preserves their order, in which the struct is printed. */

@@ -7,10 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm-specific settings of a cluster (CSI) volume. Only the availability can be changed.
- *
- * @param group lets a task mount any volume of that group
- * @param availability {@code active}, {@code pause} or {@code drain}
+ * The swarm-specific settings of a cluster (CSI) volume. Only the availability (active, pause or
+ * drain) can be changed. A task may mount any volume of a group by naming the group.
  */
 @DockerJson
 public record ClusterVolumeSpec(
@@ -34,12 +32,7 @@ public record ClusterVolumeSpec(
   @DockerJson
   public record CapacityRange(long requiredBytes, long limitBytes) {}
 
-  /**
-   * A secret that is passed to the CSI driver with each call.
-   *
-   * @param key the driver's name for the secret
-   * @param secret the ID of a swarm secret
-   */
+  /** A secret for each call to the CSI driver: the driver's key for it, and a swarm secret's ID. */
   @DockerJson
   public record Credential(String key, String secret) {
     public Credential {
@@ -48,7 +41,6 @@ public record ClusterVolumeSpec(
     }
   }
 
-  /** Copies the list, and fills in Swarm's defaults. */
   public ClusterVolumeSpec {
     group = group == null || group.isEmpty() ? null : group;
     secrets = secrets == null ? List.of() : List.copyOf(secrets);

@@ -37,10 +37,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides the next step in a move of local volumes from a source node to other nodes. A move
  * consists of parts (sets of volumes that move together). Each part is copied while its tasks run,
- * copied again after they stop, and then switched over to its target node.
+ * copied again after they stop, and then switched over to its target node. A slot is a replica
+ * position such as {@code db.1}, and a {@link Use} is one volume of a slot.
  *
- * <p>Every step follows from the swarm state, so a new leader resumes where the last one stopped.
- * The source is drained last, so that the tasks can still run there if the move fails.
+ * <p>Every step follows from the view (the swarm state), so a new leader resumes where the last one
+ * stopped. The source is drained last, so that the tasks can still run there if the move fails.
  */
 public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   /** How long to retry while the tasks run; long enough for a daemon or host to restart. */
@@ -49,7 +50,6 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   /** How long to retry while the tasks are stopped. */
   private static final Duration STOPPED_RETRY_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Returns the steps of a move; empty unless the move is in progress. */
   public static Optional<MoveSteps> of(SwarmView view, MoveId id) {
     return Optional.ofNullable(view.shared().moves().underWay().get(id))
         .map(entry -> new MoveSteps(view, id, entry));
@@ -70,8 +70,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * Returns the step that renames the source's old copies of a moved part, if one is due. It runs
-   * in addition to {@link #next}, and its failure does not block the move.
+   * Returns the step that renames the source's old copies of a moved ("untidy") part, if one is
+   * due. It runs in addition to {@link #next}, and its failure does not block the move.
    */
   public Optional<MoveStep.SetAside> cleanupStep() {
     return move().untidy().stream()
@@ -110,12 +110,9 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * Returns the step after a failed one: wait and retry, or abort after a timeout. Cleanup steps
-   * are retried forever.
-   *
-   * @param isPersistent whether the node's disk or engine is at fault, which cuts the timeout to a
-   *     tenth
-   * @param failingFor the time since the first of the consecutive failures
+   * Returns the step after a failed one: wait and retry, or abort once consecutive failures have
+   * lasted too long. Cleanup steps are retried forever. A failure is persistent if the node's disk
+   * or engine is at fault.
    */
   public MoveStep afterFailure(String why, boolean isPersistent, Duration failingFor) {
     MovePhase phase = move().phase();
@@ -128,10 +125,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   /**
-   * Returns the volumes whose copies the target must keep when the move is aborted. A copy is
-   * deleted only if the source has just reported that it has the original.
-   *
-   * @param source the source's report on its volumes; null if the source did not respond
+   * Returns the volumes whose copies the target must keep on an abort. A copy is deleted only if
+   * the source's fresh report (null if it did not respond) shows that it has the original.
    */
   public List<String> copiesToKeep(@Nullable VolumeSurvey source) {
     return move().currentPart().volumes().stream()
@@ -139,7 +134,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .toList();
   }
 
-  /** Returns the event that records that the current part has moved. */
+  /** Takes the new names, by old name, of the target's volumes that the copies have replaced. */
   public MoveEvent.DataMoved movedEvent(Map<String, String> replaced) {
     Part part = move().currentPart();
     return new MoveEvent.DataMoved(
@@ -214,7 +209,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   private boolean runsToCompletion(Task task) {
-    return OneOff.isOneOff(task.serviceId())
+    return OneOff.isOneOff(task.serviceId()) // a task of "skep run"
         || view.service(task.serviceId())
             .filter(service -> service.value().spec().runsToCompletion())
             .isPresent();
@@ -247,7 +242,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             .flatMap(service -> view.serviceNamed(service).stream())
             .flatMap(service -> view.tasksOf(service).stream())
             .flatMap(task -> view.task(task).stream())
-            .filter(task -> task.createdIndex() < entry.desiredIndex())
+            .filter(task -> task.createdIndex() < entry.desiredIndex()) // before the stop order
             .map(Versioned::value)
             .filter(task -> task.isRunnable() && task.nodeId() == null && isMoving(task))
             .filter(task -> !runsToCompletion(task));
@@ -263,7 +258,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
                     .map(task -> new MoveStep.Wait(task.slotName() + " stops")));
   }
 
-  /** Whether the service's planner stops the task for this move. */
+  /** Whether the orchestrator stops the task for this move. */
   private boolean isStoppedForMove(Task task) {
     return view.service(task.serviceId())
         .map(Versioned::value)
@@ -317,7 +312,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .orElse(finishPhase(new MoveEvent.DataCopied(move().part())));
   }
 
-  /** Returns the step after the final copy, which is void if a task may have started during it. */
+  /** Returns the step after the final copy, which does not count if a task may have started. */
   public MoveStep afterFinalCopy() {
     MoveStep due = next();
     return due.equals(new MoveStep.Copy(true))

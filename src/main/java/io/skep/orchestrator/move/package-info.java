@@ -1,4 +1,4 @@
-/** Plans moves of local volumes from one node to another, and decides each step of a move. */
+/** Plans the migration ("move") of local volumes to other nodes, and decides each of its steps. */
 @NullMarked
 package io.skep.orchestrator.move;
 

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plans the grants of a cluster volume: a grant permits one task to use the volume. If tasks that
- * nothing else would stop block a grant, stops either them or the waiting task.
+ * Plans the grants of a cluster (CSI) volume: a grant permits one task ({@link User}) to use the
+ * volume. If tasks that nothing else would stop block a grant, stops either them or the waiting
+ * task. The last argument of the builder's methods is the log index of the event that is the cause.
  */
 record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan() {
@@ -79,6 +80,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
 
   private Optional<VolumeEvent.VolumeGranted> grantEvent(User user) {
     Task task = user.task();
+    // A slot that picked the volume from a volume group is its "keeper", and gets it again.
     Keeper keeper =
         task.volumes().stream()
             .filter(each -> each.id().equals(context.id()))

@@ -19,11 +19,8 @@ final class ReachabilityCheck {
   private ReachabilityCheck() {}
 
   /**
-   * Opens a TCP connection and closes it again.
-   *
-   * @param address host and port
-   * @return completes within six seconds; fails with {@link MembershipException} if the connection
-   *     cannot be made
+   * Opens a TCP connection to {@code host:port} and closes it again. The result completes within
+   * six seconds, and fails with {@link MembershipException} if the connection cannot be made.
    */
   static CompletionStage<Void> probe(String address) {
     var connected = new CompletableFuture<Void>();

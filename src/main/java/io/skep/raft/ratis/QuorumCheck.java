@@ -61,11 +61,10 @@ public final class QuorumCheck {
   }
 
   /**
-   * Asks the other members to confirm that this one is the leader.
-   *
-   * @return the term in which this member was the leader, with all earlier terms applied, at some
-   *     time after this call; 0 if it was not, or if that is not known after two seconds. Completes
-   *     immediately or on a separate thread
+   * Asks the other members to confirm that this one is the leader. Completes, immediately or on a
+   * separate thread, with the term in which this member was the leader at some time after this
+   * call, with all earlier terms applied; with 0 if it was not, or if that is unknown after two
+   * seconds.
    */
   public CompletableFuture<Long> confirm() {
     var info = division.getInfo();

@@ -7,10 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file that stores a checkpoint of the swarm's state, named {@code INDEX-MILLIS.view}.
- *
- * @param index the log index of the last event in the checkpoint
- * @param latestEventTime the latest time of its events, rounded up to milliseconds
+ * A file with a checkpoint of the swarm's state, named {@code INDEX-MILLIS.view} after the log
+ * index of its last event and the latest time of its events, rounded up to milliseconds.
  */
 record CheckpointFile(long index, Instant latestEventTime, Path path) {
   private static final Pattern NAME = Pattern.compile("([0-9]{1,18})-([0-9]{1,15})\\.view");

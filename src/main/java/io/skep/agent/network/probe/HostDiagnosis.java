@@ -38,7 +38,6 @@ final class HostDiagnosis {
   private final Supplier<NetworkState> state;
   private final Supplier<List<String>> heldPorts;
 
-  /** The input of a firewall check. Equal inputs have equal results. */
   private record CheckInput(
       HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
 
@@ -111,6 +110,7 @@ final class HostDiagnosis {
     return new CheckInput(
         devices,
         firewalls,
+        // The "unheard" are the other nodes whose probes have not arrived here.
         FirewallProbePlan.of(devices, now, selfPeer, request.unheard(), firewalls));
   }
 
@@ -151,7 +151,7 @@ final class HostDiagnosis {
             network ->
                 devices
                     .named(OverlayNames.bridge(network.vxlan()))
-                    .flatMap(bridge -> bridge.address(false))
+                    .flatMap(bridge -> bridge.address(false)) // false: IPv4
                     .isPresent())
         .sorted(Comparator.comparing(OverlayNetwork::name))
         .map(

@@ -54,7 +54,7 @@ final class DeclaredSpec {
             ? declared
             : withDataLabelsOf(current, declared)
                 .withTaskTemplate(task(declared).withForceUpdate(task(current).forceUpdate()));
-    StackOptions.Pin pin = options.pinOf(declared).orElse(null);
+    StackOptions.Pin pin = options.pinOf(declared).orElse(null); // names the image by its ID
     if (pin != null) {
       return withPlatforms(spec.withImage(pin.image().reference()), pin.platforms());
     }
@@ -69,13 +69,13 @@ final class DeclaredSpec {
             resolved.platforms());
   }
 
-  /** Whether the service's image has this familiar (short) name, ignoring any digest or pin. */
+  /** Whether the service's image has this familiar (short) name, ignoring a digest or image ID. */
   static boolean hasImageName(ServiceSpec current, String name) {
     return (ImageName.familiar(current.image()) + "@").startsWith(name + "@")
         || PinnedImage.of(current.image()).filter(image -> image.isNamed(name)).isPresent();
   }
 
-  /** Carries over the labels by which an earlier deployment tied the service to its data. */
+  /** Carries over the labels by which an earlier deployment tied the service to its volumes. */
   private static ServiceSpec withDataLabelsOf(ServiceSpec current, ServiceSpec declared) {
     ServiceSpec spec = AnonymousVolumes.carryOverLabel(declared, current);
     String hosts = current.label(DataHosts.LABEL).orElse(null);

@@ -15,12 +15,13 @@ import java.util.Optional;
 
 /**
  * Decides how one service gets its image. A "pinned" image is named by its ID, and copied between
- * nodes without a registry. The first matching case applies:
+ * nodes without a registry. A {@link Build} is an image on a node, a "verdict" is a registry's
+ * answer to a pull, and the "hints" come from the deploying client. The first match applies:
  *
  * <ol>
  *   <li>An image that was built for the stack is pinned, whatever a registry has.
  *   <li>An image that nodes can pull is left to {@link KeptImages} and {@link DeclaredSpec}.
- *   <li>If the registry rejects the login, the deployment is refused.
+ *   <li>If the registry rejects the credentials, the deployment is refused.
  *   <li>If the service has a digest for the same name, it keeps that digest.
  *   <li>An image that nodes have is pinned, unless the service keeps what it already runs.
  *   <li>Any other image is used by name, and refused if tasks are known to be unable to get it.
@@ -78,7 +79,7 @@ final class ImageChoice {
                           + clientVerdict.remedy()));
       return Optional.empty();
     }
-    // Docker Hub rejects even a valid login for an image that was built but never pushed.
+    // Docker Hub rejects even valid credentials for an image that was built but never pushed.
     boolean isOnlyLocal =
         image.pin().isPresent()
             || (ImageName.registry(name).isEmpty()
