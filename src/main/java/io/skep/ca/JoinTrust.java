@@ -6,9 +6,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
 
-/**
- * TLS contexts for a machine that is about to join a swarm. It has no certificate of its own yet.
- */
+/** TLS contexts for a machine that is about to join a swarm, and has no certificate yet. */
 public final class JoinTrust {
   private JoinTrust() {}
 
@@ -26,10 +24,8 @@ public final class JoinTrust {
   }
 
   /**
-   * Checks that a certificate chain leads to one of these roots and is valid now.
-   *
-   * @throws PkiException with the message that Go's x509 package would give; clock differences
-   *     between machines are a common cause
+   * Checks that a certificate chain leads to one of these roots and is valid now. If not, often
+   * because the machines' clocks differ, throws {@link PkiException} with Go's x509 message.
    */
   public static void requireValid(String chain, String roots) {
     X509Certificate[] certificates = Pem.certificates(chain).toArray(X509Certificate[]::new);

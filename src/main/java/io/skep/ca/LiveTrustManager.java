@@ -10,8 +10,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts nodes of this swarm that the predicate allows. Host names are not checked: a node is
- * identified by its certificate, not by its address.
+ * Accepts nodes of this swarm that the predicate allows, using the current credentials at each
+ * handshake. Host names are not checked: a node is identified by its certificate, not by its
+ * address.
  */
 final class LiveTrustManager extends X509ExtendedTrustManager {
   private final Supplier<CredentialState> current;

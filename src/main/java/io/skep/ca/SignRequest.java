@@ -5,12 +5,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The body of a request to CFSSL's {@code sign} endpoint.
- *
- * @param hosts the subject alternative names
- * @param request PEM of PKCS #10
- * @param extensions in addition to those of the profile; CFSSL ignores those in the PKCS #10
- *     request
+ * The body of a request to CFSSL's {@code sign} endpoint. The hosts are the subject alternative
+ * names, and the request is PKCS #10 in PEM. The extensions add to those of the profile; CFSSL
+ * ignores those in the PKCS #10 request.
  */
 record SignRequest(
     @JsonProperty("hosts") List<String> hosts,
@@ -28,21 +25,13 @@ record SignRequest(
   record Name(
       @JsonProperty("O") String organization, @JsonProperty("OU") String organizationalUnit) {}
 
-  /**
-   * An X.509 extension.
-   *
-   * @param id the OID in dotted form
-   * @param value DER in hex
-   */
+  /** An X.509 extension, with its OID in dotted form and its value as DER in hex. */
   record Extension(
       @JsonProperty("id") String id,
       @JsonProperty("critical") boolean critical,
       @JsonProperty("value") String value) {}
 
-  /**
-   * Requests a node's certificate. The subject comes from the verified identity, not from the
-   * node's request.
-   */
+  /** Requests a node's certificate. The subject comes from the verified identity, not the CSR. */
   static SignRequest node(String requestPem, Identity identity) {
     String unit = identity.role().organizationalUnit();
     String node = identity.node().value();

@@ -31,87 +31,62 @@ import io.skep.model.VolumeId;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends commands to entities. Each stage completes once this manager's view holds the events that
- * the command wrote, so that callers read their own writes. Stages never fail: an error is a {@link
- * CommandResult} too.
+ * Sends commands to event-sourced entities. Each stage completes once this manager's view (its copy
+ * of the swarm's state) holds the events that the command wrote, so that callers read their own
+ * writes. Stages never fail: an error is a {@link CommandResult} too.
+ *
+ * <p>The creation of a service, secret, config, network, cluster volume or subscription is refused
+ * if the name is in use. {@link Meta} says when, by whom and why a command is sent.
  */
 public interface Commands {
   CompletionStage<CommandResult> cluster(ClusterCommand command, Meta meta);
 
   CompletionStage<CommandResult> node(NodeId id, NodeCommand command, Meta meta);
 
-  /** Sends a command to a service. Refuses the creation if the name is in use. */
   CompletionStage<CommandResult> service(ServiceId id, ServiceCommand command, Meta meta);
 
   CompletionStage<CommandResult> task(TaskId id, TaskCommand command, Meta meta);
 
-  /**
-   * Sends a command to a secret. Refuses the creation if the name is in use, and the removal if a
-   * service uses the secret.
-   */
+  /** Refuses to remove a secret that a service uses. */
   CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta);
 
-  /**
-   * Sends a command to a config. Refuses the creation if the name is in use, and the removal if a
-   * service uses the config.
-   */
+  /** Refuses to remove a config that a service uses. */
   CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta);
 
-  /**
-   * Sends a command to a network. Refuses the creation if the name is in use, and the removal if a
-   * service uses the network.
-   */
+  /** Refuses to remove a network that a service uses. */
   CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta);
 
-  /** Sends a command to a cluster volume. Refuses the creation if the name is in use. */
   CompletionStage<CommandResult> volume(VolumeId id, VolumeCommand command, Meta meta);
 
   /**
-   * Sends a command to a subscription. Refuses the creation if the name is in use.
-   *
-   * <p>An acknowledgement returns immediately and is stored later in a batch, unless it sets {@code
-   * atOnce}.
+   * Sends a command to a subscription to events. A subscriber's acknowledgement returns immediately
+   * and is stored later in a batch, unless it sets {@code atOnce}.
    */
   CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta);
 
-  /**
-   * Returns the highest index that a subscriber has acknowledged to this leader and that is not
-   * stored yet; 0 if there is none.
-   */
+  /** Returns the highest log index acknowledged to this leader but not yet stored, or 0. */
   long highestUnstoredAck(SubscriptionId id);
 
-  /** Sends a command to a deployment. Refuses the start while the stack has an active one. */
+  /** Refuses to start a deployment while its stack has an active one. */
   CompletionStage<CommandResult> deployment(DeploymentId id, DeploymentCommand command, Meta meta);
 
-  /** Sends a command to a move of local volumes. Refuses the start if another move has a volume. */
+  /** Refuses to start a move of local volumes between nodes if another move has one of them. */
   CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta);
 
-  /**
-   * Sends a command to an API request that has an idempotency key.
-   *
-   * @param id a digest of the key
-   */
+  /** Tracks an API request that has an idempotency key; {@code id} is a digest of the key. */
   CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta);
 
-  /**
-   * Records that a command was refused.
-   *
-   * @param requestId the unique id of the refused command
-   */
+  /** Records that the command with this unique ID was refused. */
   CompletionStage<CommandResult> refusal(String requestId, CommandRefused refused, Meta meta);
 
-  /**
-   * Records an observation or a decision about local volumes.
-   *
-   * @param id a unique ID for the event
-   */
+  /** Records an observation or a decision about local volumes, under a unique event ID. */
   CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta);
 
-  /** Records that retention empties or archives the events up to a log index. */
+  /** Records that the retention policy empties or archives the events up to a log index. */
   CompletionStage<CommandResult> history(HistoryEvent event, Meta meta);
 
-  /** Changes the access policy. Refused while the swarm's storage format lacks the feature. */
+  /** Changes the access policy. Refused while the swarm's storage format is too old for it. */
   CompletionStage<CommandResult> access(AccessEvent change, Meta meta);
 
   /** Records an exec, attach, copy or kill on a container; refused like {@link #access}. */

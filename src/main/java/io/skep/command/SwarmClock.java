@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A manager's wall clock, and its offset from the swarm's steady time, which is unaffected when a
  * clock is stepped (set). The leader stores the offset with each event, so that {@link ClockShift}
- * can keep delays at their length across a step.
+ * can shift the timestamps in a view (the swarm's state), and delays keep their length.
  *
  * <p>The steady time is the host's monotonic time plus a base. A follower learns the base from
  * arriving events, so that it can continue the steady time as leader. A manager that has not
@@ -67,11 +67,8 @@ public final class SwarmClock implements InstantSource {
   private record Step(long at, long offsetBefore) {}
 
   /**
-   * Creates the clock of a manager that has just started.
-   *
-   * @param nanos the monotonic time, in nanoseconds
-   * @param knownBase the base saved by an earlier process with the same monotonic clock
-   * @param baseSaver saves the base whenever it changes
+   * Creates the clock of a manager that has just started. {@code knownBase} is what {@code
+   * baseSaver} saved in an earlier process with the same monotonic clock.
    */
   public SwarmClock(
       InstantSource wall, LongSupplier nanos, OptionalLong knownBase, LongConsumer baseSaver) {
@@ -82,7 +79,6 @@ public final class SwarmClock implements InstantSource {
     this.savedBase = base;
   }
 
-  /** Creates a clock that saves no base for the next process. */
   public SwarmClock(InstantSource wall, LongSupplier nanos) {
     this(wall, nanos, OptionalLong.empty(), _ -> {});
   }
@@ -93,11 +89,7 @@ public final class SwarmClock implements InstantSource {
     return wall.instant();
   }
 
-  /**
-   * Learns the steady time from events that have just arrived.
-   *
-   * @param lastIndex the index of the last event in this manager's log
-   */
+  /** Learns the steady time from new events. {@code lastIndex} ends this manager's log. */
   public synchronized void observe(List<LoggedEvent> events, long lastIndex) {
     Meta last =
         events.reversed().stream()
@@ -136,7 +128,6 @@ public final class SwarmClock implements InstantSource {
     setBase(Math.abs(learnedBase - ownBase) > MIN_STEP_MILLIS ? learnedBase : ownBase);
   }
 
-  /** Ends the term as leader. */
   public synchronized void becomeFollower() {
     isLeader = false;
     shiftedView = null;

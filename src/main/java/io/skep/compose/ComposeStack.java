@@ -24,11 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The stack that results from converting a Compose or stack file. The input is the file's model:
- * its normalized JSON.
- *
- * @param warnings one line for each key that has no effect, or an unexpected one
- * @param reading the format in which the file was read, and why
+ * The stack that results from converting a Compose or stack file, given as its model (normalized
+ * JSON). There is a warning for each key that has no effect, or an unexpected one.
  */
 public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpretation reading) {
   public ComposeStack {
@@ -40,16 +37,15 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpret
   }
 
   /**
-   * Converts the model in a deploy request.
-   *
-   * @param body has the output of {@code docker compose config --format json} as {@code compose},
-   *     and contents in base64 as {@code secrets} and {@code configs}, by their keys in the model
-   * @throws ComposeRefused with all problems
+   * Converts the model in a deploy request, or throws {@link ComposeRefused} with all problems. The
+   * body has the output of {@code docker compose config --format json} as {@code compose}, and
+   * contents in base64 as {@code secrets} and {@code configs}, by their keys in the model.
    */
   public static ComposeStack of(String stack, JsonNode body, DeployedStack deployed) {
     Findings findings = new Findings();
     checkRequest(stack, body, findings);
     findings.throwIfRefused(null);
+    // Unread keys are reported as unsupported, so name and version are read and dropped.
     Value model = new Value(body.path("compose"), findings);
     model.get("name").text();
     model.get("version").text();

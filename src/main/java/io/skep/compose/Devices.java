@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts a Compose service's devices into the container label from which agents add them. */
+/**
+ * Converts a Compose service's devices into the container label from which agents add them. A
+ * {@link Value} is a node of the file's JSON that can report errors and warnings about itself.
+ */
 final class Devices {
   private static final Pattern CDI_NAME = Pattern.compile("[\\w.-]+/[\\w.-]+=[\\w.:-]+");
   private static final Pattern PATHS =

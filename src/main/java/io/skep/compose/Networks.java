@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Converts the {@code networks} and {@code network_mode} of the services in a Compose file. */
+/**
+ * Converts the {@code networks} and {@code network_mode} of the services in a Compose file. A
+ * {@link Value} is a node of the file's JSON: its {@code refuse} reports an error with what was
+ * expected, and its {@code ignore} a warning with the reason.
+ */
 final class Networks {
   private static final Set<String> BUILT_IN = Set.of("default", "bridge", "host", "none");
 
@@ -78,7 +82,7 @@ final class Networks {
     if (name.equals("none")) {
       options.put(ContainerOption.NETWORK, mode, name);
     } else if (name.contains(":")) {
-      // The Sharing class sets the option. The engine refuses these keys with a shared network.
+      // The Sharing class sets the option. Docker refuses these keys with a shared network.
       Stream.of("ports", "expose", "hostname", "dns", "extra_hosts")
           .map(service::get)
           .filter(key -> !key.isBlank())
@@ -157,7 +161,7 @@ final class Networks {
     return project.isCompose() && !network.get("ipv4_address").text().isEmpty();
   }
 
-  /** Whether a network is external and not in the swarm, and so belongs to the host's engine. */
+  /** Whether a network is external and not in the swarm, and so belongs to one Docker Engine. */
   private boolean isHostLocal(String key) {
     return project.isCompose()
         && declared.get(key).get("external").flag()

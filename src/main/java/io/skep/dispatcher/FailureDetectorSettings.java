@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param silent how long a node whose host cannot be reached may send nothing before its tasks are
  *     removed from load balancers and DNS
- * @param slowInterval the minimum time between batches of nodes going down while most are silent
+ * @param slowInterval while most nodes are silent, only one batch is marked as down per interval
  * @param quiet if set, a node that gossip cannot reach is down directly after this much silence
  * @param takeover like {@code quiet}, for a node that has not registered with a new leader yet
  * @param flapWindow how long failures of a node are remembered
  * @param initialHold how long a node must stay up before it is ready again after its second failure
- *     in the window; doubles with each further failure
- * @param maxHold the upper limit of that hold time
- * @param restartGrace how long a node keeps its tasks while only its daemon is gone
+ *     in the window; doubles with each further failure, up to {@code maxHold}
+ * @param restartGrace how long a node keeps its tasks while only its Skep daemon is gone
  */
 public record FailureDetectorSettings(
     Duration silent,

@@ -51,14 +51,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes what nodes must know about the swarm's networks: nodes, overlay networks, services and
- * task endpoints. Each object is a function of the view, so changes are found by comparing the
- * views before and after the events. {@link NetworkScopes} decides which node gets what.
+ * task endpoints. Each object is a function of the view (the swarm's state), so changes are found
+ * by comparing the views before and after the events. {@link NetworkScopes} decides who gets what.
  */
 public final class NetworkFeed {
   /** The label of services whose tasks see a node's address instead of the client's. */
   static final String MASQUERADE_LABEL = "io.skep.mesh.masquerade";
 
-  /** The registered port of VXLAN. */
   private static final int DEFAULT_PORT = 4789;
 
   private NetworkFeed() {}
@@ -74,7 +73,6 @@ public final class NetworkFeed {
             .anyMatch(network -> !shared.ingress().equals(Optional.of(network)));
   }
 
-  /** Returns the complete network state. */
   public static NetworkUpdate all(SwarmView view) {
     UpdateBuilder builder = new UpdateBuilder();
     view.nodes().keySet().forEach(id -> node(view, id).ifPresent(builder.nodes::add));
@@ -95,7 +93,6 @@ public final class NetworkFeed {
     return builder.build(view, true);
   }
 
-  /** Returns what these events changed. */
   public static NetworkUpdate changes(SwarmView before, SwarmView after, List<LoggedEvent> events) {
     UpdateBuilder builder = new UpdateBuilder();
     Set<String> seen = new HashSet<>();
@@ -148,8 +145,9 @@ public final class NetworkFeed {
                   });
         }
         case SWARM -> {
+          // A swarm can adopt a release's new default behavior; task aliases depend on this one.
           if (before.has(Default.COMPOSE_CONTAINERS) != after.has(Default.COMPOSE_CONTAINERS)) {
-            tasks.addAll(after.tasks().keySet()); // Task aliases depend on this default.
+            tasks.addAll(after.tasks().keySet());
           }
           if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
             after.nodes().keySet().forEach(each -> node(after, each).ifPresent(builder.nodes::add));
@@ -186,7 +184,6 @@ public final class NetworkFeed {
     return builder.build(after, false);
   }
 
-  /** The UDP port of overlay networks. */
   public static int port(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     long port = cluster == null ? 0 : cluster.value().dataPathPort();
@@ -225,7 +222,7 @@ public final class NetworkFeed {
     }
   }
 
-  /** Returns the node as its peers see it; empty if it has no routing mesh number yet. */
+  /** Returns the node as its peers see it; empty until it has a number in the routing mesh. */
   public static Optional<Peer> node(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     Optional<Integer> number = view.shared().nodeNumbers().of(id);

@@ -1,9 +1,8 @@
 package io.skep.journal;
 
 /**
- * Thrown when the journal accepts no writes at the moment. All acknowledged writes are safe.
- *
- * <p>The API responds with status 503 and this message, which contains the reason.
+ * Thrown when the journal accepts no writes at the moment. All acknowledged writes are safe. The
+ * API responds with status 503 and this message, which contains the reason.
  */
 public final class JournalUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -23,7 +22,6 @@ public final class JournalUnavailableException extends RuntimeException {
     OVERLOADED,
     /** This manager was removed from the Raft group; the other managers accept writes. */
     REMOVED,
-    /** The journal has been closed. */
     CLOSED
   }
 
@@ -38,7 +36,6 @@ public final class JournalUnavailableException extends RuntimeException {
     return reason;
   }
 
-  /** Whether the failure is permanent, so that retrying cannot help. */
   public boolean isPermanent() {
     return reason() == Reason.ANOTHER_SWARM;
   }

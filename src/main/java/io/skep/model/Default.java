@@ -7,9 +7,10 @@ import java.util.stream.Stream;
  * The default behaviours that a release has changed in a way that could break a working script.
  *
  * <p>An upgraded swarm keeps its previous defaults until {@code skep upgrade defaults} adopts
- * others. Code checks {@code view.has(DEFAULT)}. A release, and so its set of defaults, is
- * identified by its storage format number. The table in {@code docs/reference/upgrades.md} is
- * generated from this enum.
+ * others. Code checks them with {@code SwarmView.has}. A release, and so its set of defaults, is
+ * identified by its storage format number. The texts complete each other to a sentence: the
+ * affected case, then the old or the new behaviour. {@code docs/reference/upgrades.md} has a table
+ * of them, generated from this enum.
  */
 public enum Default {
   COMPOSE_READING(
@@ -119,7 +120,6 @@ public enum Default {
     return Release.oldestWith(format);
   }
 
-  /** Returns the affected case, as a sentence subject that {@link #behaviourIn} completes. */
   public String subject() {
     return subject;
   }
@@ -129,7 +129,6 @@ public enum Default {
     return isIn(defaultsFormat) ? newBehaviour : oldBehaviour;
   }
 
-  /** Returns the defaults that differ between the releases with the two format numbers. */
   public static List<Default> changedBetween(int defaultsFormat, int otherFormat) {
     return Stream.of(values())
         .filter(each -> each.isIn(defaultsFormat) != each.isIn(otherFormat))

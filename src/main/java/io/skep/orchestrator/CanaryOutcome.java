@@ -89,7 +89,7 @@ final class CanaryOutcome {
     Task task = slotTask.task();
     return phase != null
         && promotedAt != null
-        && task.revision() >= phase.since()
+        && task.revision() >= phase.since() // the revision of the current canaries
         && task.runningAt() != null
         && !task.runningAt().isAfter(promotedAt)
         && (slotTask.isWanted()

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Stops a global service's task on a draining node only after all non-global tasks there have
- * stopped, because they may need the node's proxy or log shipper until the end.
+ * stopped, because they may need the node's proxy or log shipper until the end. A view is the
+ * swarm's state.
  */
 final class GlobalDrain {
   private final ServiceContext service;
@@ -55,7 +56,7 @@ final class GlobalDrain {
     return liveTasks(view, node).anyMatch(task -> !isGlobal(view, task.serviceId()));
   }
 
-  /** Plans for a slot on a draining node. */
+  /** Stops the slot's tasks on its draining node, or records why they keep running for now. */
   void plan(SlotTasks slot) {
     NodeId node = Objects.requireNonNull(slot.slot().node());
     for (SlotTask task : slot.desiredTasks()) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which tasks are replaced when they end, when, and how often. The restart history is part
- * of the replicated state, so that it survives a change of leader.
+ * of the view (the replicated state), so that it survives a change of leader. A {@code cause} is
+ * the log index of the event that led to a decision.
  */
 final class RestartSupervisor {
   /** How long a replacement waits for the old task to stop. */
@@ -30,7 +31,7 @@ final class RestartSupervisor {
     this.service = service;
   }
 
-  /** Replaces tasks that have ended or lost their node, and starts waiting tasks when due. */
+  /** Replaces tasks that should run but have ended or lost their node, and starts due ones. */
   void reconcile(SlotTasks slot, boolean startFirst) {
     for (SlotTask task : slot.desiredTasks()) {
       if (task.hasEnded() || mustLeave(task)) {
@@ -86,7 +87,7 @@ final class RestartSupervisor {
    */
   boolean mayRestart(SlotTasks slot, SlotTask task) {
     if (task.task().outcome() == TaskOutcome.WITHDRAWN) {
-      return true; // The task was taken from its node before it started.
+      return true; // The task was unassigned from its node before it started.
     }
     RestartPolicy policy = RestartPolicy.of(task.task().spec());
     boolean isDone =
@@ -123,7 +124,7 @@ final class RestartSupervisor {
         .count();
   }
 
-  /** Returns the policy's delay, which is for failing programs: none after an interruption. */
+  /** Returns the policy's restart delay, or zero if the task did not fail but was interrupted. */
   Duration delay(SlotTask task) {
     return task.task().countsAsAttempt()
         ? RestartPolicy.of(task.task().spec()).delayOrDefault()
@@ -175,7 +176,7 @@ final class RestartSupervisor {
     long graceNanos =
         Optional.ofNullable(blocker.task().spec().containerSpec())
             .map(ContainerSpec::stopGracePeriod)
-            .filter(_ -> !node.isSilent())
+            .filter(_ -> !node.isSilent()) // the node still responds
             .orElse(0L);
     return Collections.max(
         List.of(created, blocker.task().updatedAt().plusNanos(graceNanos).plusNanos(graceNanos)));

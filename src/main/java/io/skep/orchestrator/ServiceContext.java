@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input for planning one service, and the builder that collects the plan's commands. A {@code
- * cause} is the log index of the event that led to a command.
+ * The input for planning one service, and the builder that collects the plan's commands. The view
+ * is the swarm's state. A {@code cause} is the log index of the event that led to a command.
  */
 record ServiceContext(
     SwarmView view,
@@ -53,7 +53,7 @@ record ServiceContext(
         view, id, entry, now, () -> DRY_RUN_TASK_ID, limits, new Plan.Builder());
   }
 
-  /** Returns the context with the service's pre-canary spec, and the same plan builder. */
+  /** Returns a context with the spec from before the canaries, and the same plan builder. */
   ServiceContext withStableSpec() {
     var stable =
         new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
@@ -64,17 +64,14 @@ record ServiceContext(
     return entry.value();
   }
 
-  /**
-   * Returns why the service cannot roll back to its previous spec; for example, a secret may have
-   * been removed, or another service may use its port.
-   */
+  /** Returns why the service cannot roll back, such as a removed secret or a taken port. */
   Optional<Rejection> rollbackRejection() {
     return Optional.ofNullable(AutomatedSpecs.fallback(service()))
         .<Rejection>flatMap(previous -> ServiceLimits.check(limits, service().spec(), previous))
         .or(() -> ServiceRules.forFallback(view, id).check(view));
   }
 
-  /** Returns how many of the missing slots this plan may add. */
+  /** Returns how many missing slots this plan may add: none if the service exceeds a limit. */
   long allowedNewSlots(long missing) {
     return missing <= 0 || ServiceLimits.checkStored(limits, service().spec()).isPresent()
         ? 0
@@ -153,8 +150,8 @@ record ServiceContext(
   }
 
   /**
-   * Returns the index of the event that stops the task because its slot's data move to another node
-   * or switch to an older copy. Tasks created later get no node until the move is over.
+   * Returns the index of the event that stops the task because its slot's local volumes move to
+   * another node or go back to an older copy. Newer tasks get no node until that is over.
    */
   OptionalLong dataMoveStopIndex(SlotTask task) {
     return Stream.concat(
@@ -184,7 +181,6 @@ record ServiceContext(
     return byDrain ? state.desiredIndex() : state.index();
   }
 
-  /** Creates a task that starts immediately. */
   void createImmediate(long slot, @Nullable NodeId node, long cause) {
     plan.create(
         ids.get(), taskCreated(service().stable(), slot, node, targetState(), null, null), cause);

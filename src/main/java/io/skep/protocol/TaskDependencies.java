@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node needs to run a task besides its spec; sent as JSON with the assignment.
  *
- * @param hostname the node's host name
- * @param os the node's operating system, such as {@code linux}
- * @param architecture the node's architecture, such as {@code x86_64}
+ * @param hostname the node's, as are {@code os} and {@code architecture}
  * @param payloads the secrets and configs that the task refers to; the agent never stores them
  * @param networksNotCarried the names of the task's overlay networks, for older nodes, which run
  *     the container without them
@@ -22,20 +20,19 @@ import org.jspecify.annotations.Nullable;
  * @param devices whether the leader authorizes the devices in the task's labels; older leaders did
  *     not check who set those labels
  * @param volumes the cluster volumes that the scheduler has chosen for the task's mounts
- * @param drivers null unless the task needs values from secret drivers
+ * @param drivers the progress of fetching secrets from driver plugins; null if the task needs none
  * @param options like {@code devices}, for the task's extra container options
  * @param homes until the task has a container: the mount sources whose data the swarm believes to
  *     be on this host
- * @param required the {@code homes} that an earlier node has written and that must exist. That node
- *     may have been on another host with the same name and address.
- * @param localVolumes until the task runs: the records of the volumes that it may mount on this
- *     node, or null. Swarms below storage format 5 set {@code homes} and {@code required} instead.
+ * @param required those {@code homes} that must exist, because a task wrote to them under an
+ *     earlier node ID. That node may have been another host with the same name and address.
+ * @param localVolumes until the task runs: the records of the volumes that it may mount here, or
+ *     null. Below version 5 of the storage format, swarms set {@code homes} and {@code required}.
  * @param asCompose whether the task has Docker Compose semantics, in a swarm with {@link
  *     io.skep.model.Default#COMPOSE_CONTAINERS}
  * @param ownAddress whether the service's name resolves to the task's own address, and so needs no
  *     entry in its {@code /etc/hosts}
- * @param previousContainer until the task runs: the ID of the container that it reuses; null if it
- *     gets a new container
+ * @param previousContainer until the task runs: the ID of the container that it reuses, if any
  */
 public record TaskDependencies(
     String hostname,
@@ -69,7 +66,6 @@ public record TaskDependencies(
     localVolumes = Immutable.list(localVolumes);
   }
 
-  /** Creates the dependencies of a task without devices and cluster volumes. */
   public TaskDependencies(
       String hostname,
       String os,

@@ -5,10 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the logs of tasks. */
 public interface TaskLogs {
-  /**
-   * Starts reading a log. The sink receives the lines from one thread, until the log ends or the
-   * result is closed.
-   */
+  /** Starts reading. One thread feeds the sink until the log ends or the result is closed. */
   AutoCloseable open(TaskId task, LogOptions options, Sink sink);
 
   interface Sink {

@@ -3,10 +3,8 @@ package io.skep.protocol;
 import java.util.List;
 
 /**
- * The CPU and memory usage of a node's tasks over time; the response to {@link
- * AgentQuestion.ReadUsage}.
- *
- * @param total the sum over all requested tasks, including those without their own series
+ * The CPU and memory usage of a node's tasks over time, as {@link AgentQuestion.ReadUsage} requests
+ * it. The total covers all requested tasks, also those without their own series.
  */
 public record UsageReport(List<Series> series, Points total) implements AgentAnswer {
   public UsageReport {
@@ -22,10 +20,8 @@ public record UsageReport(List<Series> series, Points total) implements AgentAns
   public record Series(String service, long slot, String task, Points points) {}
 
   /**
-   * A value for each time step, or -1 if nothing was measured in that step.
-   *
-   * @param microCpus the average, in millionths of a core
-   * @param memory the peak, in bytes
+   * For each time step, the average CPU use in millionths of a core and the peak memory in bytes;
+   * -1 if nothing was measured in that step.
    */
   public record Points(List<Long> microCpus, List<Long> memory) {
     public Points {

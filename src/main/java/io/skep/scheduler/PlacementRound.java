@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * One scheduling round. Each pending task is first classified: it waits, goes straight to the node
  * with its local volumes or its reusable container, or joins a group of equal tasks. {@link
  * #finish} then spreads the groups over the remaining capacity.
+ *
+ * <p>The view is the swarm's state. A {@link Claim} is what a task occupies on a node, and a {@link
+ * Pipeline} is the chain of filters that a node must pass.
  */
 final class PlacementRound {
   private final PendingTasks pending;
@@ -223,12 +226,13 @@ final class PlacementRound {
     }
     String why = pipeline.explain(nodes.values());
     String error = why.isEmpty() ? "no suitable node" : "no suitable node (" + why + ")";
+    // A "home" is the node that holds a slot's local volumes.
     boolean hasData =
         !locality.view().shared().homes().of(pending.task(ids.getLast()).serviceName()).isEmpty();
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
-        pending.hold(id); // A placeholder may go, or the data label change.
+        pending.hold(id); // A placeholder may be dropped, or the data policy may change.
       }
     }
   }

@@ -23,9 +23,9 @@ public final class DestroyedKeys {
   }
 
   /**
-   * Returns the persistence IDs of the objects whose keys must be gone after an event. Emptied and
-   * archived events count too, because a manager may have been down when an object was removed, and
-   * history retention may have emptied or archived the removal event since.
+   * Returns the persistence IDs of the objects whose keys must be gone after an event. Emptied
+   * (payload removed) and archived events count too, because a manager may have been down when an
+   * object was removed, and history retention may have emptied or archived the removal since.
    */
   public static Stream<String> ownersAfter(LoggedEvent logged) {
     Stream<String> eventEntity = Stream.of(logged.persistenceId());
@@ -37,6 +37,7 @@ public final class DestroyedKeys {
       case EmptiedEvent _
           when logged.kind() == EntityKind.SECRET || logged.kind() == EntityKind.CONFIG ->
           eventEntity;
+      // Discarded are the secrets and configs that it was to create and that do not exist.
       case DeploymentEnded ended -> ended.discarded().stream();
       default -> logged.archivedState().stream().flatMap(state -> state.destroyedKeys().stream());
     };

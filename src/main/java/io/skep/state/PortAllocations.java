@@ -17,9 +17,9 @@ import org.pcollections.PMap;
 
 /**
  * The published ports of a service: first those fixed in its spec, then the dynamic ones. A dynamic
- * port is the next free one from 30000 to 32767 after the last assigned for its protocol.
+ * port is the next free one from 30000 to 32767 after {@code last}, the one most recently assigned
+ * to any service for that protocol.
  *
- * @param last the dynamic port most recently assigned to any service, by protocol
  * @param hadFreePorts false if no port was free, so that one was assigned twice; old logs contain
  *     such services, but new ones are rejected
  */

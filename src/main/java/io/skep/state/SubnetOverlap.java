@@ -20,11 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A subnet of an overlay network that overlaps a host route on some nodes.
- *
- * @param network the name of the network
- * @param ingress whether it is the ingress network, whose addresses carry no traffic
- * @param nodes the host names of the nodes with this route, sorted
+ * A subnet of the named overlay network that overlaps a host route on some nodes, given by their
+ * sorted host names. The addresses of the ingress network carry no traffic.
  */
 public record SubnetOverlap(
     String network, boolean ingress, String subnet, HostRoute route, List<String> nodes) {
@@ -41,7 +38,7 @@ public record SubnetOverlap(
     nodes = List.copyOf(nodes);
   }
 
-  /** Returns the overlaps of all networks but the ingress network, which no container is in. */
+  /** Returns the overlaps in a swarm's state, except for ingress, which no container is in. */
   public static List<SubnetOverlap> all(SwarmView view) {
     return onNodes(view, view.nodes().keySet());
   }
@@ -104,7 +101,7 @@ public record SubnetOverlap(
         .toList();
   }
 
-  /** Describes the overlap and its consequence. */
+  /** Describes the overlap and its consequence. "The engine" is the node's Docker Engine. */
   public String warning() {
     String nodeList = String.join(", ", nodes.subList(0, Math.min(MAX_LISTED, nodes.size())));
     nodeList += nodes.size() > MAX_LISTED ? " and " + (nodes.size() - MAX_LISTED) + " more" : "";

@@ -5,7 +5,10 @@ import io.skep.model.limit.Limits;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Reports the progress of one pass of a what-if analysis, and aborts it after too many events. */
+/**
+ * Reports the progress of one pass of a what-if analysis, which replays a period of the swarm's
+ * history with changes, and aborts the pass after too many events.
+ */
 final class PassProgress {
   private final WhatIf.Progress progress;
   private final int pass;
@@ -16,12 +19,7 @@ final class PassProgress {
   private final Limits limits;
   private long events;
 
-  /**
-   * Creates the tracker for one pass.
-   *
-   * @param pass the number of the pass, from 0
-   * @param limitFactor the multiple of the configured event limit that this pass may use
-   */
+  /** Pass numbers start at 0. The pass may use {@code limitFactor} times the event limit. */
   PassProgress(
       WhatIf.Progress progress,
       int pass,

@@ -17,16 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the statistics of one run over a period, recorded or replayed, for a what-if report:
  * where tasks ran, how long they waited, when services were short of tasks, and peak reservations.
+ * A view is the swarm's state at one moment.
  */
 final class RunStatistics implements DryRunSwarm.Listener {
   /** Collects one statistic from the changes of tasks. */
   interface TaskListener {
     /**
-     * Called for each task at the start, as if it were new, and then for each change.
-     *
-     * @param view the view after the change
-     * @param before null for a new task
-     * @param after null for a removed task
+     * Called for each task at the start, as if it were new, and then for each change. The view is
+     * from after the change; {@code before} is null for a new task, {@code after} for a removed
+     * one.
      */
     void changed(
         SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now);
@@ -57,7 +56,7 @@ final class RunStatistics implements DryRunSwarm.Listener {
     }
   }
 
-  /** One-off tasks are skipped: a replay does not run them, so they would show as differences. */
+  /** A replay omits one-off ({@code skep run}) tasks, so they would show as differences. */
   private static boolean isOneOff(SwarmView view, TaskId id) {
     return view.task(id).filter(task -> OneOff.isOneOff(task.value().serviceId())).isPresent();
   }

@@ -24,11 +24,8 @@ public final class ImagePuller {
   private record PullKey(String image, @Nullable RegistryAuth auth) {}
 
   /**
-   * A pull in progress.
-   *
-   * @param responded completes with true when the registry responds or the pull ends, and with
-   *     false if the registry stays silent for too long
-   * @param done completes with the error message, or empty on success
+   * A pull in progress. {@code responded} becomes true when the registry responds or the pull ends,
+   * and false if the registry stays silent for too long. {@code done} has the error, if any.
    */
   public record Pull(
       CompletableFuture<Boolean> responded, CompletableFuture<Optional<String>> done) {}
@@ -44,7 +41,6 @@ public final class ImagePuller {
     this.settings = settings;
   }
 
-  /** Pulls the task's image, or joins a pull in progress. */
   public Pull fetch(AssignedTask task) {
     return fetch(new PullKey(TaskWork.image(task), task.registryAuth()));
   }
@@ -54,7 +50,7 @@ public final class ImagePuller {
     fetch(new PullKey(image, task.registryAuth()));
   }
 
-  /** Pulls an image before a task needs it. */
+  /** Handles the leader's request to pull an image before a task needs it. */
   public CompletableFuture<AgentAnswer> answer(AgentQuestion.PullImage request) {
     return calls
         .run(settings.callTimeout(), () -> mayNeedPull(engine, request.image()))
@@ -90,7 +86,7 @@ public final class ImagePuller {
 
   private Optional<String> pull(PullKey key, CompletableFuture<Boolean> responded) {
     RegistryAuth auth = key.auth();
-    // The timeout starts here, because the pull may have waited for a free slot before.
+    // The timeout starts here, because the pull may have been queued behind others.
     CompletableFuture<Boolean> _ =
         responded.completeOnTimeout(
             false, settings.registryTimeout().toMillis(), TimeUnit.MILLISECONDS);

@@ -52,7 +52,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   /** Opens the inode for reading or writing. It must be known to be a regular file. */
   Inode open(boolean writable) throws FileException {
-    long flags = O_NOATIME_CLOEXEC | (writable ? 2 : 0);
+    long flags = O_NOATIME_CLOEXEC | (writable ? 2 : 0); // O_RDWR or O_RDONLY
     return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, procPath(), flags), true);
   }
 
@@ -70,10 +70,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
     return new String(kernel.copyBuffer(length), StandardCharsets.ISO_8859_1);
   }
 
-  /**
-   * Reads up to {@link Kernel#BUFFER_BYTES} bytes, and returns the count, which is short only at
-   * EOF.
-   */
+  /** Reads up to {@link Kernel#BUFFER_BYTES} bytes; the count is short only at EOF. */
   int read(long offset, byte[] into, int length) throws FileException {
     int done = 0;
     for (long count = 1; done < length && count > 0; done += (int) count) {
@@ -174,7 +171,6 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
         .toList();
   }
 
-  /** Returns the value of an extended attribute; null if it does not exist. */
   byte @Nullable [] attribute(String name) throws FileException {
     Call call = isOpen ? Call.FGETXATTR : Call.GETXATTR;
     long length =

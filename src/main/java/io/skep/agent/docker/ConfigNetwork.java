@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Reads the settings of a config-only network on this node. They are copied into the new network,
- * because the engine does not accept labels together with {@code ConfigFrom}.
+ * because Docker Engine does not accept labels together with {@code ConfigFrom}.
  */
 record ConfigNetwork(EngineNetworks networks, String name) {
   /** Returns the settings as fields of the request that creates the given network. */
@@ -46,9 +46,7 @@ record ConfigNetwork(EngineNetworks networks, String name) {
             .put("Driver", network.spec().driver())
             .put("Internal", network.spec().internal());
     request.putObject("ConfigFrom").put("Network", name);
-    if (networks
-        .findByName(probeName)
-        .isEmpty()) { // A crash of the daemon may have left it behind.
+    if (networks.findByName(probeName).isEmpty()) { // A crash of Skep may have left it behind.
       networks.create(request);
     }
     JsonNode created =

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the agent's image pulls and uses for the image cleanup. Tracks them even while the cleanup
- * is off, so that it can be enabled when a disk is already full. Has no thread. Thread-safe.
+ * Tracks the agent's image pulls and uses, for the cleanup that removes old images. Tracks them
+ * even while the cleanup is off, so that it can be enabled when a disk is already full. Has no
+ * thread of its own. Thread-safe.
  */
 public final class NodeImages {
   private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
@@ -31,7 +32,7 @@ public final class NodeImages {
   private final Optional<ImageStore> store;
   private final PullLedger ledger;
   private final InstantSource clock;
-  private final RemovalGate gate = new RemovalGate();
+  private final RemovalGate gate = new RemovalGate(); // keeps removals from racing with uses
   private volatile Runnable onImageAdded = () -> {};
   private volatile SpaceReclaimer reclaimer = _ -> CLEANUP_OFF_MESSAGE;
 
@@ -39,7 +40,7 @@ public final class NodeImages {
     String freeSpace(long bytes) throws InterruptedException;
   }
 
-  /** Loads the record of earlier pulls from the daemon's data directory. */
+  /** Loads the ledger of earlier pulls from the Skep daemon's data directory. */
   public NodeImages(Optional<ImageStore> store, Path dataDir, InstantSource clock) {
     this.store = store;
     this.ledger = new PullLedger(dataDir.resolve("pulled-images.json"));
@@ -122,7 +123,7 @@ public final class NodeImages {
     return ids;
   }
 
-  /** Returns empty if a proxy or the engine refuses the query, so that tasks still start. */
+  /** Returns empty if Docker Engine or a proxy refuses the query, so that tasks still start. */
   private static <T> Optional<T> emptyIfRefused(Supplier<Optional<T>> query) {
     try {
       return query.get();
@@ -152,7 +153,6 @@ public final class NodeImages {
     reclaimer = cleanup;
   }
 
-  /** Sets the callback that runs after a pull has added an image. */
   void setImageAddedListener(Runnable listener) {
     onImageAdded = listener;
   }

@@ -25,9 +25,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
 /**
- * Operations on the engine's local volumes and their directories, for one step of a move. Volumes
- * cannot be renamed, so to "set a volume aside" is to move its files into a new backup volume named
- * {@code NAME.KIND-MOVE}. Blocks.
+ * Operations on Docker Engine's local volumes and their directories, for one step of a move of
+ * volumes to another node. Volumes cannot be renamed, so to "set a volume aside" is to move its
+ * files into a new backup volume named {@code NAME.KIND-MOVE}, after the labels below. Blocks.
  */
 final class HostVolumes {
   /** Label of a volume that a move created: the ID of the move. */
@@ -94,6 +94,7 @@ final class HostVolumes {
     return !hasDirectory(name) || Trees.isEmpty(dataDirectory(name));
   }
 
+  /** Returns the engine's user namespace mappings and whether it uses SELinux. */
   Confinement confinement() throws IOException {
     return call(engine::confinement);
   }
@@ -123,7 +124,6 @@ final class HostVolumes {
     return call(() -> engine.volumes().users(names));
   }
 
-  /** Throws if a running container that matches the filter uses one of the volumes. */
   void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> filter)
       throws IOException {
     for (Map.Entry<String, List<VolumeSurvey.User>> volume : users(names).entrySet()) {
@@ -172,10 +172,7 @@ final class HostVolumes {
   /**
    * Moves a volume's files into a new backup volume, and removes the original, or leaves it empty
    * if containers still refer to it. The backup gets none of the original's labels, so that no tool
-   * mistakes it for the original.
-   *
-   * @param kind one word for what the files are
-   * @return the name of this move's latest backup of the volume, from this call or an earlier one
+   * mistakes it for the original. Returns the latest backup's name, possibly from an earlier call.
    */
   Optional<String> setAside(String name, String kind, String move) throws IOException {
     if (findMovable(name).isPresent()) {

@@ -44,7 +44,6 @@ public final class NetlinkRequest {
     return message(type, flags, headerBytes);
   }
 
-  /** Adds an attribute to the current message. */
   public NetlinkRequest attribute(int type, byte[] value) {
     ensureCapacity(NLA_HDRLEN + value.length + NLA_ALIGNTO - 1);
     buffer.putShort((short) (NLA_HDRLEN + value.length)).putShort((short) type).put(value);

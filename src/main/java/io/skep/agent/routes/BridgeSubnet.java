@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the subnet for a bridge network from the Docker engine's address pools. Left to itself,
- * the engine avoids only directly attached subnets, so it may shadow one that is reached through a
+ * Chooses the subnet for a bridge network from Docker Engine's address pools. Left to itself, the
+ * engine avoids only directly attached subnets, so it may shadow one that is reached through a
  * gateway or a VPN. Some engines also pick a different subnet each time.
  */
 public final class BridgeSubnet {
@@ -97,6 +97,6 @@ public final class BridgeSubnet {
   }
 
   private static long firstAddress(Prefix subnet) {
-    return subnet.value().longValue() << (32 - subnet.bits());
+    return subnet.value().longValue() << (32 - subnet.bits()); // value() is the leading bits
   }
 }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the controller actors of an agent's tasks, one per task, and routes messages to them. Not
- * thread-safe; used by the agent's actor only.
+ * Starts the controller actors of an agent's tasks, one per task, and routes messages to them. A
+ * task's payloads are its secrets and configs. Not thread-safe; used by the agent's actor only.
  */
 public final class TaskControllers {
   private static final Logger LOG = LoggerFactory.getLogger(TaskControllers.class);
@@ -50,7 +50,6 @@ public final class TaskControllers {
     this.monitor = monitor;
   }
 
-  /** Starts the controller of a task that was read from the store. */
   public void restore(StoredTask stored) {
     spawn(stored, Origin.DISK);
   }
@@ -159,7 +158,7 @@ public final class TaskControllers {
         (container.running() ? running : stopped).add(task);
       }
     }
-    steps.stopFormerContainers();
+    steps.stopFormerContainers(); // left on this host under its earlier node IDs
     tellAll(running::contains, Signal.RUNNING);
     tellAll(stopped::contains, Signal.INSPECT);
     tellAll(id -> !running.contains(id) && !stopped.contains(id), Signal.ABSENT);
@@ -169,14 +168,13 @@ public final class TaskControllers {
     controllers.remove(task);
     namespaceSharers.remove(task);
     networks.remove(task);
-    steps.earlierContainers().forget(task);
+    steps.earlierContainers().forget(task); // those that the task had to wait for
     pruneNetworks();
   }
 
   /**
    * Replaces a controller that failed because of a bug: the task is read from the store again, as
-   * after a crash of the daemon. Does nothing if the controller stopped because its task was
-   * removed.
+   * after a crash of Skep. Does nothing if the controller stopped because its task was removed.
    */
   public void restartController(AgentEvent.ControllerDied died) {
     if (died.controller().equals(controllers.get(died.task()))) {

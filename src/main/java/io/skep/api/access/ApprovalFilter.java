@@ -39,6 +39,7 @@ record ApprovalFilter(ApprovalLog log) {
   static boolean appliesTo(RouteRule rule) {
     return rule.scope() == Scope.CONTAINER
         ? rule.recording() == RecordingMode.ENTRY
+        // shared: belongs to the swarm, not to one host
         : rule.kind().isShared() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
   }
 
@@ -57,7 +58,7 @@ record ApprovalFilter(ApprovalLog log) {
       throws IOException {
     Policy policy = swarm.view().current().policy();
     AccessEnabled ca = policy.ca();
-    if (ca == null || !appliesTo(rule)) {
+    if (ca == null || !appliesTo(rule)) { // a null CA means that access control is off
       return;
     }
     List<Action> protectedActions =
@@ -130,7 +131,7 @@ record ApprovalFilter(ApprovalLog log) {
         policy
             .approval(baseId, Instant.now())
             .filter(Approval::isOpen)
-            .map(approval -> approval.asked().changes())
+            .map(approval -> approval.asked().changes()) // as originally requested
             .filter(listed -> !Set.copyOf(listed).containsAll(actions.changes()))
             .isPresent();
     return changesMore
@@ -139,7 +140,7 @@ record ApprovalFilter(ApprovalLog log) {
         : baseId;
   }
 
-  /** Hashes the request with the CA key, so that the ID reveals nothing about the body. */
+  /** Hashes the request with the clients' CA key, so that the ID reveals nothing about the body. */
   private static String approvalId(ActiveSwarm swarm, AccessEnabled ca, String identity) {
     return Tokens.fingerprint(ClientCaKey.decrypt(swarm, ca) + identity).substring(0, ID_LENGTH);
   }
@@ -177,7 +178,6 @@ record ApprovalFilter(ApprovalLog log) {
     }
   }
 
-  /** Returns a message suffix that says how the previous approval of the request ended. */
   private static String previousOutcome(Approval approval) {
     return switch (approval.state()) {
       case PENDING, APPROVED -> "";
@@ -194,8 +194,8 @@ record ApprovalFilter(ApprovalLog log) {
   }
 
   /**
-   * Consumes the approval before the request runs, because the event log will not show whether the
-   * engine carried it out. The approval is restored only if the request clearly failed.
+   * Consumes the approval before the request runs, because the event log will not show whether
+   * Docker Engine carried it out. The approval is restored only if the request clearly failed.
    */
   private void consumeInAdvance(IncomingRequest request, String id, ActiveSwarm swarm) {
     String attempt = swarm.ids().next();

@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access rule of a route: one row of {@code routes.txt}. A client needs the rule's verbs (read,
- * update, ...) on objects of the rule's kind.
+ * The access rule of a route: one row of {@code routes.txt}, whose columns are these components. A
+ * client needs the rule's verbs (read, update, ...) on objects of the rule's kind.
  *
  * @param recording how requests are recorded for auditing
- * @param reader determines the exact permissions from a request
+ * @param reader derives the exact permissions from a request; "plain" ignores the body
  */
 record RouteRule(
     String method,
@@ -100,7 +100,7 @@ record RouteRule(
         .orElse(FALLBACK);
   }
 
-  /** Whether an engine, which routes by the decoded path, sees the same segments as Skep. */
+  /** Whether Docker Engine, which routes by the decoded path, sees the same segments as Skep. */
   static boolean hasUnambiguousPath(RequestTarget target) {
     return target.path().startsWith("/")
         && target.segments().stream().noneMatch(each -> each.contains("/") || each.equals(".."));
@@ -108,7 +108,7 @@ record RouteRule(
 
   /** Whether the route concerns only this host, or reads data that needs no manager. */
   boolean worksOnWorkers() {
-    return !kind.isShared()
+    return !kind.isShared() // shared: belongs to the swarm, not to one host
         || (method.equals("GET")
             && Set.of("version", "info", "events", "networks")
                 .contains(path.segments().getFirst()));

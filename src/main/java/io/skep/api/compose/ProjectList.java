@@ -113,7 +113,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
         .toList();
   }
 
-  /** Queries the node's engine, because only the engine knows a container's health and uptime. */
+  /** Queries the node's Docker Engine, because only it knows a container's health and uptime. */
   private List<JsonNode> tasksOn(NodeId node, List<TaskContainer> tasks, boolean includeStopped) {
     String filters = Filters.encode(Map.of("id", tasks.stream().map(TaskContainer::id).toList()));
     List<JsonNode> listed =

@@ -43,8 +43,11 @@ import java.util.regex.Pattern;
 /**
  * Protects the local volumes of services from Docker requests on this host's socket. Refuses to
  * create or start a container that would be a second writer of a volume, or get an empty one in
- * place of a service's data, and keeps needed volumes from being removed. A service's Compose twin
- * is a container that Docker Compose runs for that same service.
+ * place of a service's data, and keeps needed volumes from being removed.
+ *
+ * <p>A service's Compose twin is a container that Docker Compose runs for that same service.
+ * Expected volumes are those that the leader lists for this node. A move transfers volumes between
+ * nodes. The {@code mounts} maps tell for each volume name whether it is mounted writable.
  */
 public record SocketGate(
     EngineProxy engineProxy, Supplier<ExpectedVolumeStore> node, SwarmLifecycle lifecycle) {
@@ -72,7 +75,7 @@ public record SocketGate(
     return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
   }
 
-  /** Wraps the handler of {@code DELETE /volumes/{name}}. */
+  /** Wraps {@code DELETE /volumes/{name}}, to protect a volume that a move is about to change. */
   public Handler guardRemove(Handler removal) {
     return request ->
         blocking(
@@ -229,7 +232,6 @@ public record SocketGate(
     return Optional.empty();
   }
 
-  /** Wraps the handler of a request that starts a container. */
   public Handler guardStart(Handler start) {
     return request ->
         blocking(ExpectedVolumeStore::expected)

@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells the handler of a deployment which draft (plan) the access filter has authorized. Uses
- * request headers, because the handler may run on another manager, the leader. Without access
- * control the headers are absent, and nothing is restricted.
+ * Tells the handler of a stack deployment which draft (its planned changes) the access filter has
+ * authorized. Uses request headers, because the handler may run on another manager, the leader.
+ * Without access control the headers are absent, and nothing is restricted.
  */
 public final class AuthorizedDraft {
   /** The {@link Draft#fingerprint} that the handler's draft must have. */
   public static final String FINGERPRINT_HEADER = "X-Judged-Plan";
 
-  /** The parts of the plan that the client may not read, and that the response must omit. */
+  /** Lists what the client may not read, and the response must therefore omit. */
   private static final String HIDDEN_HEADER = "X-Judged-Hidden";
 
   /** One digit for each service, in the stack's order: an index into {@link #IMAGE_RIGHTS}. */
@@ -31,7 +31,7 @@ public final class AuthorizedDraft {
 
   private AuthorizedDraft() {}
 
-  /** Sets the headers, and attaches the drafter for a handler in this daemon. */
+  /** Sets the headers. Attaches the parsed request, so that a local handler can reuse it. */
   public static void attachTo(
       IncomingRequest request, Drafter drafter, Draft draft, List<NodeChecks.Hidden> hidden) {
     request.attach(drafter);
@@ -59,6 +59,7 @@ public final class AuthorizedDraft {
         .collect(Collectors.toSet());
   }
 
+  /** Returns what the client may do with a service's image; without the header, everything. */
   static StackImages.ImageAccess imageRights(
       ApiRequest request, List<StackService> services, StackService service) {
     String digits = request.headers().value(IMAGE_RIGHTS_HEADER).orElse("");

@@ -40,10 +40,11 @@ import java.util.stream.Stream;
 
 /**
  * The routes that start a deployment, or return its plan as a dry run. Planning computes a draft
- * (the changes to make), checks it against the nodes, and forecasts where the tasks would run.
+ * (the changes to make) from a view (the swarm's state), checks it against the nodes' inventories
+ * (what exists on their hosts), and forecasts where the tasks would run.
  */
 public final class DeployRoutes {
-  private final Gate gate;
+  private final Gate gate; // sends requests to the leader, or delays reads until they are current
   private final Idempotency idempotency;
 
   /** A draft before the node checks, and the fingerprint of the plan that the client confirmed. */
@@ -87,7 +88,7 @@ public final class DeployRoutes {
     return Drafts.ofUndo(request.variable("id"), request.jsonOrEmpty());
   }
 
-  /** Stop, start and restart keep images, logins and volumes, so they query no node or registry. */
+  /** Stop, start and restart change no image or volume, so they query no node or registry. */
   private Handler operationHandler(Operation operation) {
     return planHandler(
         request -> {
@@ -188,7 +189,7 @@ public final class DeployRoutes {
         : new NodeInventories(gate).ask(request.principal(), pending.checks().query());
   }
 
-  /** Refuses a plan that goes back to pinned images that no node has any more. */
+  /** Refuses a plan that goes back to an image, pinned by its ID, that no node has any more. */
   private static CompletionStage<Plan> checkPinnedImages(
       ActiveSwarm swarm, ApiRequest request, Plan plan) {
     EarlierImages images = new EarlierImages(plan.draft());

@@ -48,7 +48,9 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Parses each kind of deployment request into a {@link Drafter}, which computes its plan. */
+/**
+ * Parses deployment requests into a {@link Drafter}, which computes the draft (planned changes).
+ */
 public final class Drafts {
   private Drafts() {}
 
@@ -171,7 +173,6 @@ public final class Drafts {
     }
   }
 
-  /** Parses a request to undo the deployment with this ID or ID prefix. */
   public static Drafter ofUndo(String id, JsonNode json) {
     return new Drafter(null, (swarm, view, _, meta) -> undoDraft(swarm, view, id, json, meta));
   }

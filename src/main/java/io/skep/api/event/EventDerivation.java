@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives Swarm's API events from the events of the log, by comparing each object before and after
- * the change. Keeps its own view for this, without tasks, because Swarm has no events for them.
+ * the change. Keeps its own view (copy of the swarm's state) for this, without tasks, because Swarm
+ * has no events for them.
  */
 final class EventDerivation {
   private SwarmView view;
@@ -40,6 +41,7 @@ final class EventDerivation {
   Optional<SwarmEvent> next(LoggedEvent logged) {
     SwarmView before = view;
     Object event = logged.recorded().event();
+    // Retention has removed history here. A "jump" is the placeholder for all archived events.
     if (event instanceof EmptiedEvent || logged.isJump() || logged.place() == EventPlace.DETACHED) {
       view = view.apply(logged);
       return Optional.empty();

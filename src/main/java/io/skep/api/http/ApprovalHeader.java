@@ -20,7 +20,6 @@ public record ApprovalHeader(Use use, Approved approved) {
   /** Tells the handler of a dry run that the real request would need an approval. */
   public static final String MISSING_HEADER = NAME + "-Lacking";
 
-  /** How the request affects the approval. */
   public enum Use {
     /** The request consumes the approval if it changes something. */
     ON_SUCCESS,
@@ -30,7 +29,6 @@ public record ApprovalHeader(Use use, Approved approved) {
     DECISION
   }
 
-  /** Reads the header; empty if there is none. */
   public static Optional<ApprovalHeader> of(Headers headers) {
     return headers
         .value(NAME)

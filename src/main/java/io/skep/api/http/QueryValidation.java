@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Refuses queries that cannot be decoded, on those routes where the engine does so.
- *
- * <p>On all other routes, the engine ignores what it cannot decode; see {@link Query}.
+ * Refuses query strings that cannot be decoded, on those routes where Docker Engine does so. On all
+ * other routes, the engine ignores what it cannot decode; see {@link Query}.
  */
 final class QueryValidation {
   private static final int ESCAPE_LENGTH = 3;

@@ -33,12 +33,9 @@ public final class ResponseRecovery {
   private ResponseRecovery() {}
 
   /**
-   * Handles a request that was already sent to a previous leader. If it took effect then, returns
-   * the matching response; otherwise executes it now. Must be called on a leader whose view is up
-   * to date.
-   *
-   * @param request with the id under which the previous leader knew it
-   * @param after the index of an event from before the request was made
+   * Handles a request that was already sent to a previous leader, under the same ID and after the
+   * event with index {@code after}. If it took effect then, returns the matching response;
+   * otherwise executes it now. Call only on a leader that has applied the whole log.
    */
   public static CompletionStage<ApiResponse> recoverOrExecute(
       SwarmHistory history, ApiRequest request, long after, Handler handler) {
@@ -89,7 +86,7 @@ public final class ResponseRecovery {
         : ApiResponse.empty(200);
   }
 
-  /** The body of Docker's response to a create request. */
+  /** The body of Docker's response to a create request; volumes and networks have their own. */
   private record Made(@JsonProperty("ID") String id) {}
 
   private record MadeVolume(

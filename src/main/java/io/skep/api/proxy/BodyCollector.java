@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 
-/** Collects the body of a response, up to a maximum size. */
+/** Collects the body of a response from Docker Engine, up to a maximum size. */
 final class BodyCollector implements ByteOutput {
 
   /** Limit for a response that is read into memory; enough for thousands of containers. */

@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
 public final class RequestRecorder {
   /**
    * How long a request about the swarm waits for its records to reach the log, so that the client
-   * can find them there. Requests to the engine never wait.
+   * can find them there. Requests to Docker Engine never wait.
    */
   private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(3);
 

@@ -9,7 +9,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.proxy.EngineProxy;
 import java.util.concurrent.CompletionStage;
 
-/** {@code GET /info}: the engine's response, with Skep's swarm instead of the engine's. */
+/** {@code GET /info}: Docker Engine's response, with Skep's swarm in place of its own. */
 final class InfoHandler implements Handler {
 
   private final EngineProxy engineProxy;

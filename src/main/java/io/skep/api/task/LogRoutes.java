@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The routes for logs of services and tasks. */
+/** The routes for logs of services and tasks. A view is a snapshot of the swarm's state. */
 public final class LogRoutes {
-  private final Gate gate;
+  private final Gate gate; // rejects requests unless this node is a manager
 
   public LogRoutes(Gate gate) {
     this.gate = gate;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>Existing objects take precedence over removed ones, and recently removed over older ones. An
  * id prefix that is shorter than any printed one ranks after all names. Existing objects are found
- * in the view; other lookups read from disk. Not thread-safe.
+ * in the view (the swarm's current or past state); other lookups read from disk. Not thread-safe.
  */
 public final class ObjectNames {
   /** The kinds of objects that have names, in order of precedence. */
@@ -55,7 +55,6 @@ public final class ObjectNames {
   private final PastObjects past;
   private final Predicate<NamedObject> visible;
 
-  /** Resolves names as of the given view, which may be a past one. */
   public ObjectNames(StoredEvents log, SwarmView view) {
     this(log, view, object -> true);
   }
@@ -70,8 +69,7 @@ public final class ObjectNames {
 
   /**
    * Returns the matching object, preferring earlier kinds in the list; empty if none ever existed.
-   *
-   * @throws AmbiguousNameException if several objects match equally well
+   * Throws {@link AmbiguousNameException} if several objects match equally well.
    */
   public Optional<NamedObject> find(List<EntityKind> allowedKinds, String text) {
     ParsedName parsed = ParsedName.of(allowedKinds, text);

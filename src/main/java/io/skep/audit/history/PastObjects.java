@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the event log backwards for objects that no longer exist in a view of the swarm. Needs
- * no in-memory index, and deserializes few events. Reads from disk; not thread-safe.
+ * Searches the event log backwards for objects that no longer exist in a view (the swarm's state at
+ * one log index). Skips emptied events, whose payload the retention policy has removed. Needs no
+ * in-memory index, and deserializes few events. Reads from disk; not thread-safe.
  */
 final class PastObjects {
   private final StoredEvents log;
@@ -75,10 +76,8 @@ final class PastObjects {
   }
 
   /**
-   * Returns the objects of the given kinds that were removed between two indexes, newest first.
-   *
-   * @param name matches objects by name; empty to match none that way
-   * @param idPrefix matches objects by id prefix; empty to match none that way
+   * Returns the objects of the given kinds that were removed between two indexes and that match the
+   * name or the ID prefix, newest first. An empty name or prefix matches nothing.
    */
   Stream<NamedObject> removed(
       Collection<EntityKind> kinds, String name, String idPrefix, long highest, long lowest) {
@@ -102,7 +101,6 @@ final class PastObjects {
             .isPresent();
   }
 
-  /** Returns the newest task with a name. */
   Optional<NamedObject> newestTask(TaskName name) {
     return log.backFrom(view.index(), 1)
         .filter(event -> mayHaveType(event, "task-created"))
@@ -141,7 +139,6 @@ final class PastObjects {
         .findFirst();
   }
 
-  /** Returns those of the given nodes that have ever had the hostname. */
   Stream<NamedObject> nodesWithHostname(String name, Stream<NodeId> nodes) {
     return nodes
         .filter(node -> hostnames(node).contains(name))

@@ -23,7 +23,7 @@ final class RequestSummary {
   static EventSummary of(String actor, DisplayNames names, Meta meta, RequestServed event) {
     String node = names.node(new NodeId(event.node()));
     Long times = event.repeated();
-    if (event.action().equals("lose")) {
+    if (event.action().equals("lose")) { // the node dropped records from its full queue
       return new EventSummary(
           actor,
           "node " + node,
@@ -109,7 +109,6 @@ final class RequestSummary {
     return time.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Returns the past tense of an action, which may have several words. */
   static String pastTense(String action) {
     String verb = action.split(" ", 2)[0];
     String past =

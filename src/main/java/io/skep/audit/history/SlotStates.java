@@ -15,11 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts the slots (replica positions) of a service that have a running task, and lists the rest.
- *
- * @param running the number of slots with a running task
- * @param missing the newest task of each other slot, newest first, except for tasks that completed
- *     or were stopped on purpose
+ * Counts the slots (replica positions) of a service that have a running task. {@code missing} has
+ * the newest task of each other slot, newest first, unless it completed or was stopped on purpose.
  */
 record SlotStates(long running, List<TaskId> missing) {
   static SlotStates of(SwarmView view, ServiceId id) {

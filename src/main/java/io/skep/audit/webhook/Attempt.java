@@ -7,11 +7,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 
 /**
- * The outcome of one attempt to send an event to a webhook.
- *
- * @param status the HTTP status; 0 if there was no response
- * @param retryAfter the delay from the Retry-After header; zero if there was none
- * @param reason what happened, for users
+ * The outcome of one attempt to send an event to a webhook: the HTTP status (0 without a response),
+ * the Retry-After header's delay (zero without one), and what happened, for users.
  */
 record Attempt(int status, Duration retryAfter, String reason) {
   private static final int HTTP_GONE = 410;
@@ -48,11 +45,9 @@ record Attempt(int status, Duration retryAfter, String reason) {
   }
 
   /**
-   * Returns the delay before the next attempt. It doubles with each failure from 1 s to 5 min, is
-   * at least the endpoint's Retry-After, and at most the time left for retries.
-   *
-   * @param failures how many attempts failed before this one
-   * @param jitter from 0 to 1; shortens the delay by up to half, so that senders spread out
+   * Returns the delay before the next attempt. It doubles with each earlier failure from 1 s to 5
+   * min, is at least the endpoint's Retry-After, and at most the time left for retries. The jitter,
+   * from 0 to 1, shortens it by up to half, so that senders spread out.
    */
   Duration retryDelay(int failures, Duration timeLeft, double jitter) {
     long doubled = Math.min(INITIAL_BACKOFF_MILLIS << Math.min(failures, 16), MAX_BACKOFF_MILLIS);

@@ -31,7 +31,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep access}: manages roles, grants, credentials and second-person approvals. */
+/**
+ * {@code skep access}: manages roles, grants, credentials and second-person approvals. Commands
+ * with a {@link Consent} support {@code --dry-run} and may ask for confirmation.
+ */
 @Command(
     name = "access",
     description = {
@@ -329,7 +332,6 @@ public final class AccessCommand {
     delete(options, "/approvals/", id);
   }
 
-  /** The options that name the user of a new credential and its lifetime. */
   static final class CredentialOptions {
     @Parameters(paramLabel = "NAME", description = "the user to whom the credential is issued")
     String name = "";

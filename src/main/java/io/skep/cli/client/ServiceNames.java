@@ -21,10 +21,8 @@ public final class ServiceNames {
   boolean prefersService;
 
   /**
-   * A service that the arguments select.
-   *
-   * @param stack the service's own name if it has no stack
-   * @param isNamed false if only its stack was named
+   * A service that the arguments select, by its own name ({@code isNamed}) or through its stack. A
+   * service without a stack has its own name as {@code stack}.
    */
   public record Match(String id, String name, String stack, boolean isNamed) {}
 

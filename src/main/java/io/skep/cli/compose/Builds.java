@@ -145,9 +145,7 @@ final class Builds {
 
   /**
    * Returns the model with one service per image, in dependency order, because a Dockerfile may
-   * start from the image of a dependency.
-   *
-   * @throws IOException if two different builds have the same image
+   * start from the image of a dependency. Throws if two different builds have the same image.
    */
   ObjectNode ordered() throws IOException {
     ObjectNode ordered = buildModel.deepCopy();

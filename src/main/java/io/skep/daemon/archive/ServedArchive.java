@@ -31,8 +31,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the read-only API for one piece (one file) of the event archive at a time. Works in a
- * temporary directory, which it deletes afterwards.
+ * Serves the read-only API for one piece (one file) of the event archive at a time, as of a given
+ * moment: an event's index or a time. Works in a temporary directory, which it deletes afterwards.
  */
 public final class ServedArchive implements ArchiveServer {
   private static final int BATCH_SIZE = 1_000;
@@ -77,7 +77,7 @@ public final class ServedArchive implements ArchiveServer {
     }
   }
 
-  /** Builds the view from the piece's initial state, if it has one, and its events. */
+  /** Builds the swarm's state from the piece's initial state, if it has one, and its events. */
   private static LiveView buildView(EventLog log) {
     LiveView view = new LiveView();
     EventHistory history = new EventHistory(log);

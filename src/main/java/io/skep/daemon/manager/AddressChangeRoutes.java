@@ -11,7 +11,7 @@ import io.skep.transport.ControlRoutes;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The control port routes used when a node or a manager has changed its address. */
+/** The routes that other nodes call on a manager after a node or manager changed its address. */
 final class AddressChangeRoutes {
   private AddressChangeRoutes() {}
 

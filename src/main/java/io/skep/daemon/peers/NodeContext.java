@@ -18,7 +18,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * The dependencies that both workers and managers need while they are in a swarm.
  *
- * @param directory the swarm's data directory
+ * @param state this node's membership: its ID, role and addresses
+ * @param calls runs calls to the Docker Engine with timeouts and limited concurrency
  * @param registered completes when the swarm has stored this node, so that its agent can connect
  * @param client sends requests to managers
  * @param relay on a manager, relays image and volume transfers between nodes

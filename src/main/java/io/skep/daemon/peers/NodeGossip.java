@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's gossip, which detects failed nodes. A large swarm is split into cells, groups of
- * nodes with a gossip of their own; cell 0 is the leader's. The gossip starts in the background,
- * with retries, because without it failures are merely detected later.
+ * nodes with a gossip of their own; cell 0 is the leader's. The other cells report to the leader in
+ * {@link Frame.Neighbours} messages. The gossip starts in the background, with retries, because
+ * without it failures are merely detected later.
  */
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
@@ -57,17 +58,15 @@ public final class NodeGossip implements AutoCloseable {
   private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
   /**
-   * Starts the gossip on a separate thread. A node outside of the Raft group waits until it is
-   * ready, so that the gossip does not compete for CPU with the join and the first tasks.
-   *
-   * @param allowed which nodes may take part
-   * @param isReady whether the managers have registered this node in its role
+   * Starts the gossip on a separate thread, among the nodes that {@code allowed} accepts. A node
+   * outside of the Raft group waits until it {@code isReady} (registered by the managers in its
+   * role), so that the gossip does not compete for CPU with the join and the first tasks.
    */
   public void start(NodeContext context, Predicate<Identity> allowed, BooleanSupplier isReady) {
     SwarmState state = context.state();
     GossipSettings settings = context.settings().membership().gossip();
     startWhen(
-        state.member() ? Duration.ZERO : REGISTRATION_POLL_INTERVAL,
+        state.member() ? Duration.ZERO : REGISTRATION_POLL_INTERVAL, // a member of the Raft group
         settings.seedTimeout(),
         () -> state.member() || isReady.getAsBoolean(),
         () ->
@@ -79,7 +78,6 @@ public final class NodeGossip implements AutoCloseable {
                 settings));
   }
 
-  /** Polls {@code isDue} at the given interval, and starts the gossip once it returns true. */
   private void startWhen(
       Duration interval, Duration retryDelay, BooleanSupplier isDue, Callable<Gossip> starter) {
     runAfter(
@@ -135,7 +133,7 @@ public final class NodeGossip implements AutoCloseable {
     listening.complete(null);
   }
 
-  /** Runs an action once the gossip has its address. */
+  /** Runs an action once the gossip has started and has its address. */
   public void whenStarted(Runnable action) {
     var _ = listening.thenRun(action);
   }
@@ -157,7 +155,6 @@ public final class NodeGossip implements AutoCloseable {
     changeSeed(0, Gossip::becomeSeed);
   }
 
-  /** Joins the gossip of the leader at this address. */
   void follow(String leader) {
     GossipAddress address = GossipAddress.parse(leader);
     changeSeed(0, running -> running.joinSeed(address));
@@ -232,7 +229,6 @@ public final class NodeGossip implements AutoCloseable {
     return cells.isolatedNodes(view, reachable());
   }
 
-  /** Removes a node that has permanently left the swarm from the gossip. */
   public synchronized void forget(NodeId node) {
     if (gossip != null) {
       gossip.remove(node);

@@ -43,9 +43,8 @@ final class RoleChange implements AutoCloseable {
   }
 
   /**
-   * Joins the Raft group if this manager is no member yet, and watches for its removal.
-   *
-   * @param rejoin is called when the node has left the group but should be a manager
+   * Joins the Raft group if this manager is not a member yet, and watches for its removal. Calls
+   * {@code rejoin} when the node has left the group but should be a manager.
    */
   synchronized void start(SwarmManager self, Runnable rejoin) {
     if (!stateFile.current().member() || isMissingFromGroup(self)) {
@@ -92,9 +91,8 @@ final class RoleChange implements AutoCloseable {
   }
 
   /**
-   * The state for the node's new role. A new manager fetches the shared keys first.
-   *
-   * @throws ControlException if no manager sends them
+   * Returns the state for the node's new role. A new manager first fetches the keys that managers
+   * share, and throws {@link ControlException} if no manager sends them.
    */
   SwarmState prepare(ActorSystem<?> system) throws InterruptedException, IOException {
     NodeRole role = context.credentials().identity().role();
@@ -126,7 +124,7 @@ final class RoleChange implements AutoCloseable {
     }
   }
 
-  /** The managers in this manager's view, which may be outdated or empty. */
+  /** The managers in this manager's copy of the swarm's state; may be outdated or empty. */
   private List<String> managersInView() {
     return manager.get().stream()
         .flatMap(self -> SwarmJoinService.managers(self.system().view()).stream())
@@ -146,7 +144,6 @@ final class RoleChange implements AutoCloseable {
     return Optional.ofNullable(portError).filter(_ -> needsRestart());
   }
 
-  /** The last refusal to add this new manager to the Raft group. */
   @Nullable ControlException refusal() {
     return refusal;
   }

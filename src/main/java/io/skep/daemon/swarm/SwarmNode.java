@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node as a member of a swarm. Starts and stops its agent, its connections and, on a manager,
- * the {@link SwarmManager}. Instances are created by {@link NodeStart}.
+ * the {@link SwarmManager}. Instances are created by {@link NodeStart}. "Daemon" means Skep's own
+ * process, and "engine" Docker Engine.
  */
 public final class SwarmNode implements AutoCloseable {
 
@@ -61,7 +62,7 @@ public final class SwarmNode implements AutoCloseable {
   private final CompletableFuture<Void> registered;
   private final NodeDependencies daemon;
   private final RoleChange roles;
-  private final NodeAttachments attachments;
+  private final NodeAttachments attachments; // of standalone containers to networks
   private final NodeGossip gossip = new NodeGossip();
   private final ManagerConnections connections;
   private final @Nullable SwarmManager manager;
@@ -69,8 +70,8 @@ public final class SwarmNode implements AutoCloseable {
   private volatile boolean closed;
   private final NodeAddress address;
 
-  /** Creates the node's components; {@link #start} connects it to the swarm. */
   SwarmNode(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon, GroupConfig.Start start) {
+    // Keeps the version of the swarm's storage format in a file.
     StoredFormat format = new StoredFormat(daemon.directory());
     this.daemon = daemon;
     this.stateFile = new SwarmStateFile(state, daemon.directory());
@@ -98,6 +99,7 @@ public final class SwarmNode implements AutoCloseable {
       Relay relay = new Relay();
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.directory().resolve("moves"));
       this.data = moves.data();
+      // Carriers send volumes and images to other nodes.
       List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(nodeEngine, daemon.images()));
       ActorRef<AgentMessage> agent =
           nodeSystem.spawnAgent(
@@ -175,7 +177,7 @@ public final class SwarmNode implements AutoCloseable {
     return stateFile.current();
   }
 
-  /** Whether the managers have registered this node and, on a manager, its view shows that. */
+  /** Whether the managers have registered this node and, on a manager, its own state shows it. */
   boolean isReady() {
     return manager == null
         ? connections.lastReceived().leader() != null

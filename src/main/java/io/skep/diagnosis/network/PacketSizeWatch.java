@@ -29,10 +29,10 @@ public final class PacketSizeWatch implements Runnable {
   /** In a larger swarm, a check samples this many nodes, first those that lost packets. */
   private static final int MAX_NODES = 32;
 
-  private final LiveView live;
+  private final LiveView live; // supplies the current state of the swarm
   private final AgentQuestions agents;
   private List<Integer> lastInputs = List.of();
-  private List<String> suspects = List.of();
+  private List<String> suspects = List.of(); // names of nodes that lost packets
   private int runsSinceCheck;
 
   public PacketSizeWatch(LiveView live, AgentQuestions agents) {
@@ -50,7 +50,7 @@ public final class PacketSizeWatch implements Runnable {
       return;
     }
     List<Peer> nodes = new ArrayList<>(new NodeFaults(view).probeableNodes());
-    nodes.removeIf(Peer::silent);
+    nodes.removeIf(Peer::silent); // not responding, though not yet marked as down
     List<Integer> inputs =
         List.of(nodes.size(), PathCheck.mtu(networks, nodes), Math.min(1, suspects.size()));
     if (++runsSinceCheck < RUNS_PER_CHECK && inputs.equals(lastInputs)) {
@@ -63,6 +63,7 @@ public final class PacketSizeWatch implements Runnable {
     suspects =
         nodes.stream()
             .limit(MAX_NODES)
+            // Probes IPv4 and IPv6 nodes separately.
             .collect(Collectors.groupingBy(node -> node.address().contains(":")))
             .values()
             .stream()

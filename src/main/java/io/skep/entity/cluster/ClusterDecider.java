@@ -28,7 +28,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of the cluster object: spec, join tokens, root CA and storage format. */
+/**
+ * Turns commands into events for the cluster object: spec, join tokens, root CA and storage format.
+ * A join pass is a join token with a limited lifetime and number of uses. A branch marks where
+ * copies of the event log may diverge, after a restore or {@code --force-new-cluster}.
+ */
 public final class ClusterDecider implements Decider<ClusterCommand, ClusterEvent, Cluster> {
   @Override
   public Decision<ClusterEvent> decide(@Nullable Cluster state, ClusterCommand command) {
@@ -50,7 +54,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
       case RevokeJoinPass revoke -> JoinPasses.revoke(state, revoke);
-      case ClusterCommand.AdoptDefaults(int format) ->
+      case ClusterCommand.AdoptDefaults(int format) -> // of the release with this storage format
           Decision.accept(new ClusterEvent.DefaultsAdopted(format));
       case FinishUpgrade(int format) ->
           format > state.format()

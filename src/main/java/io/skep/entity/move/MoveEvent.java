@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Events of a move of local volumes to other nodes. A part is a group of volumes that move
- * together. The source's copy of a part is authoritative until {@link DataMoved}, then the
- * target's.
+ * Events of a move of local volumes from a source node to a target node. A part is a group of
+ * volumes that move together. The source's copy of a part is authoritative until {@link DataMoved},
+ * then the target's.
  */
 public sealed interface MoveEvent {
-  /** The move started with copying its first part. */
+  /** The move started, and its first part is being copied. */
   record MoveStarted(MoveSpec spec) implements MoveEvent {}
 
   /** The end of one phase of one part. */
@@ -23,24 +23,23 @@ public sealed interface MoveEvent {
       return switch (this) {
         case DataCopied _ -> MovePhase.COPYING;
         case CopyVerified _ -> MovePhase.STOPPING;
-        case DataMoved _ -> MovePhase.SWITCHING;
-        case OldCopyKept _ -> MovePhase.TIDYING;
+        case DataMoved _ -> MovePhase.SWITCHING; // the target gives its copies the volumes' names
+        case OldCopyKept _ -> MovePhase.TIDYING; // the source renames its outdated copies
         case DrainBegun _ -> MovePhase.DRAINING;
         case CopyDiscarded _ -> MovePhase.DISCARDING;
       };
     }
   }
 
-  /** Little is left to copy, so the tasks stop. */
+  /** Most data was copied while the tasks ran. They stop next, so that the rest can be copied. */
   record DataCopied(int part) implements Step {}
 
   /** The tasks have stopped, and the target node has an exact copy on its disk. */
   record CopyVerified(int part) implements Step {}
 
   /**
-   * The copy of the volumes on {@code to} became authoritative.
-   *
-   * @param replaced by volume name, the new name of the volume that {@code to} had under that name
+   * The copy of the volumes on {@code to} became authoritative. Volumes of the same names that
+   * already existed there were renamed; {@code replaced} maps their old names to the new ones.
    */
   record DataMoved(
       int part,
@@ -55,7 +54,7 @@ public sealed interface MoveEvent {
     }
   }
 
-  /** The source node renamed its copies; {@code names} maps each volume name to the new name. */
+  /** The source node renamed its outdated copies; {@code names} maps old names to new ones. */
   record OldCopyKept(int part, Map<String, String> names) implements Step {
     public OldCopyKept {
       names = Immutable.sortedOrEmpty(names);
@@ -67,8 +66,7 @@ public sealed interface MoveEvent {
 
   /**
    * After an abort, the target node no longer has any volume of the part under its original name.
-   *
-   * @param kept by volume name, the names under which the target node retains copies
+   * {@code kept} maps volume names to the names under which that node retains copies.
    */
   record CopyDiscarded(
       int part, @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> kept)
@@ -78,7 +76,7 @@ public sealed interface MoveEvent {
     }
   }
 
-  /** The swarm was restored. Nodes get no instructions, since they may be ahead of the backup. */
+  /** A restore from a backup ended the move. Nodes are left alone: they may be further along. */
   record MoveForgotten() implements MoveEvent {}
 
   /** The move was aborted: remaining parts stay where they are, and the node is not drained. */

@@ -8,7 +8,7 @@ public enum NodeState implements ApiString {
   READY("ready"),
   /** The node does not respond. */
   DOWN("down"),
-  /** The node has not registered yet, has stopped responding, or only its daemon is down. */
+  /** The node has not registered yet, has stopped responding, or only its Skep daemon is down. */
   UNKNOWN("unknown"),
   /** The node is stopping its tasks to leave the swarm; after that it is down. */
   DISCONNECTED("disconnected");

@@ -13,8 +13,9 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a request with an idempotency key, whose entity id is a digest of the key.
- * Entities with other ids store {@link RequestServed} audit records, dropping duplicates.
+ * Turns commands into events for an API request with an idempotency key, whose entity ID is a
+ * digest of the key. Entities with other IDs store {@link RequestServed} audit records, and drop
+ * duplicates.
  */
 public final class RequestDecider implements Decider<RequestCommand, RequestEvent, RequestState> {
   @Override

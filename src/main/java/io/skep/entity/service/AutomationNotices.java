@@ -63,7 +63,7 @@ public final class AutomationNotices {
   }
 
   private static Optional<String> unchangedNotice(Service service, UpdateService update) {
-    if (update.source() == Source.EDITED) {
+    if (update.source() == Source.EDITED) { // as by docker service update
       return Optional.of(service.name())
           .filter(name -> Schedule.isRequested(service.spec()))
           .map("job %s is unchanged; 'docker service update --force' runs it now"::formatted);

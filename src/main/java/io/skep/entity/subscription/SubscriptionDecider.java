@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of an event subscription. Its cursor, a log index, never decreases. */
+/** Turns an event subscription's commands into events. Its cursor, a log index, never decreases. */
 public record SubscriptionDecider(String id)
     implements Decider<SubscriptionCommand, SubscriptionEvent, Subscription> {
   @Override

@@ -4,13 +4,11 @@ import io.skep.model.SealedBytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a subscription. They are never delivered to subscribers themselves. */
+/** Events of a subscription to the swarm's event log. Subscribers never receive these events. */
 public sealed interface SubscriptionEvent {
   /**
-   * The subscription was created.
-   *
-   * @param after delivery begins after this log index
-   * @param secret signs the webhook requests; null if there is no webhook
+   * Delivery begins after the log index {@code after}. The secret, stored encrypted, signs the
+   * webhook requests; it is null if there is no webhook.
    */
   record SubscriptionCreated(SubscriptionSpec spec, long after, @Nullable SealedBytes secret)
       implements SubscriptionEvent {}
@@ -34,6 +32,6 @@ public sealed interface SubscriptionEvent {
     }
   }
 
-  /** The subscription was removed; every manager destroys the key of its secret on this event. */
+  /** On this event, every manager destroys the key that decrypts the subscription's secret. */
   record SubscriptionRemoved() implements SubscriptionEvent {}
 }

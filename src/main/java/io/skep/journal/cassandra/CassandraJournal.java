@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The journal of a swarm that stores its events in Cassandra.
  *
- * <p>The embedded Raft journal is used in addition, but only to elect the leader; it contains no
- * events except the opened terms. Thread-safe.
+ * <p>The embedded Raft journal is used in addition, but only to elect the leader; its only events
+ * mark the starts of terms. Thread-safe.
  */
 public final class CassandraJournal implements SwarmJournal {
   /** Longer than the driver's reconnect delay, so other managers can connect and report losses. */
@@ -47,9 +47,9 @@ public final class CassandraJournal implements SwarmJournal {
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
-  private final PayloadSealer sealer;
+  private final PayloadSealer sealer; // serializes and encrypts payloads
   private final CommitTracker commits = new CommitTracker();
-  private final LogGuard guard;
+  private final LogGuard guard; // detects that Cassandra has lost events
   private final CassandraEventLog log;
   private final LeadershipNotifier leadership = new LeadershipNotifier();
   private final JournalLoop loop;
@@ -88,7 +88,6 @@ public final class CassandraJournal implements SwarmJournal {
    * @param system started with {@link CassandraConfig#withPluginSettings}
    * @param elections the embedded journal that elects the leader; must be closed after this one
    * @param node this manager's name in {@link io.skep.journal.TermOpened}
-   * @param cipher encrypts payloads with the swarm's key
    */
   public static CassandraJournal open(
       ExtendedActorSystem system,
@@ -99,6 +98,7 @@ public final class CassandraJournal implements SwarmJournal {
     var root = system.settings().config();
     var files = TailFiles.inJournal(Path.of(root.getString("skep.raft-journal.dir")));
     try {
+      // The tail is a copy of the newest rows on this manager's disk.
       var localTail = new LocalTail(files, LocalTail.Limits.of(root), clock);
       return new CassandraJournal(
           system, CassandraConfig.of(root), elections, node, cipher, localTail, clock);
@@ -142,7 +142,7 @@ public final class CassandraJournal implements SwarmJournal {
     return Optional.ofNullable(loop.unavailable());
   }
 
-  /** Requires both Raft leadership and a takeover of the log in Cassandra for the same election. */
+  /** Requires Raft leadership, and that this manager writes Cassandra's log in that term. */
   @Override
   public CompletionStage<OptionalLong> lastIndexIfLeader() {
     return managers()
@@ -154,10 +154,7 @@ public final class CassandraJournal implements SwarmJournal {
                     : OptionalLong.empty());
   }
 
-  /**
-   * Completes when entities can recover, because all acknowledged events are known to be in the
-   * log.
-   */
+  /** Completes once the log is known to hold all acknowledged events, so entities can recover. */
   CompletableFuture<Void> whenLeading() {
     var refusal = loop.unavailable();
     return refusal == null ? loop.whenLeading() : CompletableFuture.failedFuture(refusal);
@@ -196,7 +193,6 @@ public final class CassandraJournal implements SwarmJournal {
     latencyListener = listener;
   }
 
-  /** Returns the monitor for risky settings and failed nodes of the Cassandra cluster. */
   public ClusterRiskMonitor riskMonitor() {
     return ClusterRiskMonitor.get(system);
   }
@@ -233,6 +229,7 @@ public final class CassandraJournal implements SwarmJournal {
             .getLong(CassandraConfig.PLUGIN + ".journal.target-partition-size");
     var connected = Tables.prepare(session, config.keyspace(), partitionSize);
     tables = connected;
+    // "may-found" is set while the swarm is created, when the keyspace may still be empty.
     var keyspace =
         new LogTakeover.Keyspace(
             config.keyspace(),

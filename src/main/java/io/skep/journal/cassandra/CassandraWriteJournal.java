@@ -128,7 +128,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
         to,
         journal.commits(),
         stored -> {
-          if (stored.toLogRow(persistenceId).isEmptied()) {
+          if (stored.toLogRow(persistenceId).isEmptied()) { // retention removed the payload
             return true;
           }
           replay.accept(toPersistentRepr(persistenceId, stored));

@@ -24,16 +24,12 @@ final class LogTakeover {
   private final CommitTracker commits;
   private final LogGuard guard;
   private final PayloadSealer sealer;
-  private final UUID processId;
-  private final String node;
+  private final UUID processId; // lets this process recognize its own terms
+  private final String node; // this manager's name in the TermOpened event
   private final Keyspace keyspace;
   private long claimedTerm;
   private @Nullable TermStart start;
 
-  /**
-   * @param processId identifies this process, so that it recognizes its own terms
-   * @param node this manager's name in {@link TermOpened}
-   */
   LogTakeover(
       Tables tables,
       CommitTracker commits,
@@ -61,12 +57,10 @@ final class LogTakeover {
   private record TermStart(long term, long index, Instant time) {}
 
   /**
-   * Takes over the log.
+   * Takes over the log, and returns the new term: the Raft term of the election that this manager
+   * has won, or a higher one if Cassandra already has a higher one.
    *
-   * @param elected the election that this manager has won. Its Raft term is used, or a higher one
-   *     if Cassandra already has a higher one
    * @param onCommitted gets the committed events in order
-   * @return the new term
    * @throws WriteFencedException if another manager takes over at the same time, or has done so
    *     after a later election
    * @throws EventsLostException if the log has a hole, or is shorter than a manager has seen it
@@ -141,14 +135,13 @@ final class LogTakeover {
     return claimedTerm;
   }
 
-  /**
-   * Throws {@link AnotherSwarmException} if the keyspace does not belong to this manager's swarm.
-   */
+  /** Throws {@link AnotherSwarmException} if the keyspace is not that of this swarm. */
   void requireOwnSwarm() {
     requireOwnSwarm(tables.terms().readOpenTerm());
   }
 
   private void requireOwnSwarm(TermTable.OpenTerm current) {
+    // The key check is a known text, encrypted with the key of the swarm that wrote it.
     if (current.keyCheck().isPresent() && !sealer.keyCheck().matches(current.keyCheck().get())) {
       throw AnotherSwarmException.wrongKey(keyspace.name());
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A Pekko extension that holds the actor system's Raft journal, which the journal plugin, the
  * snapshot store and the rest of the program share.
  *
- * <p>The daemon opens the journal with its own settings. Otherwise the plugin opens it with those
- * of {@code skep.raft-journal}. The journal is closed when the actor system has terminated.
+ * <p>The Skep daemon opens the journal with its own settings. Otherwise the plugin opens it with
+ * those of {@code skep.raft-journal}. The journal is closed when the actor system has terminated.
  */
 public final class RaftJournalExtension implements Extension {
   private static final Id ID = new Id();

@@ -40,6 +40,7 @@ public final class StoreRepair {
    */
   private static void discardCheckpointsIfLogComplete(Path groupDir) throws IOException {
     var log = LogInspection.inspect(groupDir.resolve("current"));
+    // "sm" is Ratis's state machine directory; "current" has its log.
     var newest = RaftEventSource.newestCheckpoint(groupDir.resolve("sm"));
     if (newest.isPresent()
         && log.first() == 0

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** Translates a cluster volume to a top-level volume with an {@code x-cluster-spec}. */
+/** Translates a cluster volume to a Compose file's volume with an {@code x-cluster-spec}. */
 final class ComposeVolume {
   private ComposeVolume() {}
 

@@ -16,11 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes of a view (the swarm's state), so that managers can compare theirs without sending them.
- *
- * @param version identifies the code that computed the view; digests of different versions cannot
- *     be compared
- * @param parts the hexadecimal SHA-256 of each part of the view, such as its services
+ * The hexadecimal SHA-256 of each part of a view (the swarm's state), such as its services, so that
+ * managers can compare their views without sending them. Digests can be compared only if they have
+ * the same {@code version}, which identifies the code that computed the view.
  */
 public record ViewDigest(String version, SortedMap<String, String> parts) {
 
@@ -33,13 +31,13 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("services", hashEntries(view.services()));
     parts.put("tasks", hashEntries(view.tasks()));
     parts.put("restarts", hashEntries(view.restarts()));
-    parts.put("removals", hashEntries(view.removals()));
+    parts.put("removals", hashEntries(view.removals())); // removed objects that still have tasks
     parts.put("secrets", hashEntries(view.shared().secrets()));
     parts.put("configs", hashEntries(view.shared().configs()));
     parts.put("networks", hashEntries(view.shared().networks()));
     parts.put("cluster volumes", hashEntries(view.shared().volumes().all()));
     parts.put("addresses", hashValue(view.shared().addresses()));
-    parts.put("homes of volumes", hashEntries(view.shared().homes().services()));
+    parts.put("homes of volumes", hashEntries(view.shared().homes().services())); // where each is
     parts.put("local volumes", hashEntries(view.shared().localVolumes().byName()));
     parts.put("node numbers", hashValue(view.shared().nodeNumbers()));
     return new ViewDigest(FoldVersion.current(), parts);

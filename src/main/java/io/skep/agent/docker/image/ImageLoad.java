@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * One {@code docker load} call, whose archive is streamed as the layers arrive. The archive omits
- * the layers that the engine already has. It names no tag, so a sender cannot replace other images.
+ * the layers that Docker already has. It names no tag, so a sender cannot replace other images.
  *
  * <p>The call uses its own socket, because an engine that fails stops reading the request, and the
  * reason must then be read from the response.
@@ -74,7 +74,7 @@ final class ImageLoad implements ImageExchange.Load {
             .getBytes(UTF_8));
   }
 
-  /** Returns the archive's metadata files for the classic store. */
+  /** Returns the archive's metadata files for Docker's classic image store. */
   static Map<String, byte[]> classicDocuments(byte[] config, List<Layer> layers)
       throws IOException {
     ArrayNode manifest = ImageDocuments.JSON.createArrayNode();

@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
+  /** The routing mesh's device, each overlay's VXLAN device, bridge and veth, and the tunnel. */
   private static final Pattern SKEP_DEVICES =
       Pattern.compile("vxm|(vx|ov|skep)\\d+|" + Tunnel.DEVICE);
 
@@ -40,7 +41,7 @@ public final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseabl
     return monitor;
   }
 
-  /** Whether every change is currently notified. */
+  /** Whether the kernel currently reports every change to this monitor. */
   public boolean seesAllChanges() {
     return seesAllChanges;
   }
@@ -85,6 +86,7 @@ public final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseabl
   public void onOverflow() {
     devices.clear();
     try {
+      // The PID 0 selects this thread's network namespace.
       Links.read(0).byName().values().forEach(device -> onLinkChange(device, false));
     } catch (IOException e) {
       LOG.debug("cannot list the devices of this host", e);

@@ -54,9 +54,7 @@ public final class DnsResponses {
   /**
    * Answers a client in these networks; empty if the query must be forwarded. As in Docker, TXT,
    * SRV and similar queries are always forwarded, as a host name or alias is often a public name
-   * too.
-   *
-   * @param links the targets of the client's {@code --link} options, by alias in lower case
+   * too. {@code links} maps the client's {@code --link} aliases, in lower case, to their targets.
    */
   static Optional<byte[]> resolve(
       Message request,
@@ -81,7 +79,6 @@ public final class DnsResponses {
     return records.map(all -> answer(request, all, overTcp));
   }
 
-  /** Returns a response that has only a response code. */
   static byte[] error(Message request, int code) {
     return emptyResponse(request, code).toWire();
   }

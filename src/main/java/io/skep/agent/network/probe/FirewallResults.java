@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The results of a {@link FirewallCheck}.
+ * The results of a {@link FirewallCheck}, which sends test packets (probes) through the rules of
+ * this host's firewalls.
  *
- * @param firewalls the firewalls that were probed
  * @param blocked the probes that are lost with all firewalls loaded
  * @param blockedByFirewall the blocked probes that each firewall drops on its own
  * @param fixable the blocked probes that pass with the rules of {@link FirewallCommands}

@@ -22,21 +22,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the stand-in: a small process that serves DNS and watches this node's tasks while the
- * daemon is down. This class writes the files that it needs, and starts a shell that waits for the
- * daemon to exit and then runs {@link #MAIN_CLASS}. The next daemon stops it. Thread-safe.
+ * Skep daemon is down. This class writes the files that it needs, and starts a shell that waits for
+ * the daemon to exit and then runs {@link #MAIN_CLASS}. The next daemon stops it. Thread-safe.
  */
 public final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
-  /** The DNS records that the stand-in serves. */
   public static final Path RECORDS_FILE = Path.of("/run/skep-names.json");
 
   /** The system property that says that the daemon's release writes a {@link StandInState}. */
   public static final String WATCHES_PROPERTY = "standin.watches";
 
-  /**
-   * Must not change, because daemons of other releases start and find the stand-in by this name.
-   */
+  /** Must not change: daemons of other releases start and find the stand-in by this name. */
   static final String MAIN_CLASS = "io.skep.agent.network.StandInNameServer";
 
   private static final Path PID_FILE = Path.of("/run/skep-names.pid");
@@ -96,9 +93,7 @@ public final class StandIn {
     }
   }
 
-  /**
-   * Saves the state from which the stand-in updates the rules. Throttled like {@link #saveRecords}.
-   */
+  /** Saves the network state from which the stand-in maintains the packet rules; throttled. */
   public synchronized void saveState(Supplier<StandInState> current) {
     long now = System.nanoTime();
     if (disabled || (savedState != null && now - nextStateNanos <= 0)) {

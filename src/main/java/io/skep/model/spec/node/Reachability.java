@@ -6,7 +6,6 @@ import io.skep.model.json.ApiString;
 public enum Reachability implements ApiString {
   /** Not known: a follower only knows about itself and the leader. */
   UNKNOWN("unknown"),
-  /** The manager has responded recently. */
   REACHABLE("reachable"),
   /** The manager has not responded for several election timeouts. */
   UNREACHABLE("unreachable");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Finds which nodes have the volumes and host paths of a stack, and which services share them. */
 record StorageLocations(NodeChecks checks, NodeFacts nodes) {
-  /** Groups the services that share storage, and whose constraints allow one node for all. */
+  /** Groups the services (one step each) that share storage and may all run on one node. */
   List<List<ServiceStep>> groups(List<ServiceStep> steps) {
     List<List<ServiceStep>> groups = new ArrayList<>();
     for (ServiceStep step : steps) {
