@@ -15,9 +15,7 @@ public final class ImageNames {
 
   /**
    * Returns the actions needed to give a service an image of this repository. None are needed if
-   * the service already uses the repository, so that its team can roll it back.
-   *
-   * @param old the service's current spec; null for a new service
+   * its {@code old} spec already uses the repository, so that its team can roll it back.
    */
   public static List<Action> actionsToUse(String repository, @Nullable ServiceSpec old) {
     return old != null

@@ -35,7 +35,7 @@ final class ProcessWatch {
   /** How many polls must miss a process, so that the engine can report the exit code first. */
   private static final int GRACE_POLLS = 2;
 
-  /** The same limit for a job or a task that is being stopped, which no client depends on. */
+  /** The same for a job or a task that is being stopped, on which no client depends. */
   private static final int LONG_GRACE_POLLS = 15;
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -43,6 +43,7 @@ final class ProcessWatch {
   /** A report for the managers. It is not stored locally, because the engine's will replace it. */
   record ProcessReport(TaskReport report) implements AgentMessage {}
 
+  /** {@code causeIndex} is the log index of the event behind the assignment; reports repeat it. */
   private record TrackedTask(TaskState desired, long causeIndex, @Nullable TaskStatus status) {}
 
   private final ContainerProcesses processes;
@@ -58,7 +59,7 @@ final class ProcessWatch {
   /** The status of each task when its exit was reported. A newer status requires a new report. */
   private final Map<TaskId, TaskStatus> statusAtExitReport = new HashMap<>();
 
-  /** Creates a watch whose listener gets the processes by task ID whenever they change. */
+  /** The listener gets the processes by task ID whenever they change. */
   ProcessWatch(ContainerProcesses processes, Consumer<Map<String, ContainerProcess>> listener) {
     this.processes = processes;
     this.listener = listener;

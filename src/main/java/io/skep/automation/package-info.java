@@ -1,4 +1,4 @@
-/** Schedules, autoscaling, image tracking and rebalancing, as pure plans. */
+/** Schedules, autoscaling, image tracking and rebalancing, as planners without side effects. */
 @NullMarked
 package io.skep.automation;
 

@@ -39,10 +39,8 @@ public record IdentityProof(String chain, String signature) {
   }
 
   /**
-   * Returns the node that signed the request. Does not check the dates of the certificates.
-   *
-   * @param roots PEM of the trusted roots
-   * @throws PkiException if the chain leads to none of the roots, or another key made the signature
+   * Returns the node that signed the request, given the trusted roots as PEM. Ignores validity
+   * dates. Throws {@link PkiException} if the chain or the signature does not verify.
    */
   public Identity verify(String request, String roots) {
     List<X509Certificate> certificates = Pem.certificates(chain);

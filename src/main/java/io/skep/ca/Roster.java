@@ -7,8 +7,7 @@ import java.util.List;
  * The swarm's managers and removed nodes, as a manager reports them. Nodes need this list because a
  * certificate stays valid after its node is demoted or removed.
  *
- * @param index the index of the last node removal; send it in a request to get only later ones
- * @param managers all current managers
+ * @param index the log index of the last node removal; send it in a request to get only later ones
  * @param removed the nodes removed since the requested index
  */
 public record Roster(long index, List<NodeId> managers, List<NodeId> removed) {

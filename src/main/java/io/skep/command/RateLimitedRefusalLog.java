@@ -39,11 +39,7 @@ public final class RateLimitedRefusalLog implements RefusalLog {
   private final Map<Refusal, Repeated> recent = new LinkedHashMap<>();
   private Instant periodStart = Instant.EPOCH;
 
-  /**
-   * Creates the log.
-   *
-   * @param recorder writes an event; must not block
-   */
+  /** {@code recorder} writes an event, and must not block. */
   public RateLimitedRefusalLog(BiConsumer<CommandRefused, Meta> recorder) {
     this.recorder = recorder;
   }

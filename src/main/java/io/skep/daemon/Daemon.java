@@ -86,7 +86,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The daemon. Starts its components in order and stops them in reverse order. */
+/** The Skep daemon. Starts its components in order and stops them in reverse order. */
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
@@ -107,9 +107,7 @@ public final class Daemon implements AutoCloseable {
 
   /**
    * Runs until SIGTERM or SIGINT. The process then exits with status 0, at the latest after the
-   * configured stop timeout.
-   *
-   * @throws StartupException if a component cannot start; those started before it are stopped
+   * configured stop timeout. A failed start throws as in {@link #start(DaemonOptions)}.
    */
   static void run(DaemonOptions options) throws InterruptedException {
     AtomicReference<@Nullable Daemon> running = new AtomicReference<>();
@@ -171,11 +169,7 @@ public final class Daemon implements AutoCloseable {
         .collect(Collectors.joining("\n  ", "\n  ", ""));
   }
 
-  /**
-   * Starts the daemon, which then runs until it is closed.
-   *
-   * @throws StartupException if a component cannot start; those started before it are stopped
-   */
+  /** If a component cannot start, stops the earlier ones and throws {@link StartupException}. */
   public static Daemon start(DaemonOptions options) {
     Daemon daemon = new Daemon(options);
     try {
@@ -236,7 +230,7 @@ public final class Daemon implements AutoCloseable {
     sockets.serveBy(listen(system, engineProxy, clients));
     NoContextsMarker.start(system, options.hosts(), host::defaults);
     started.push(
-        WarmupRunner.start(
+        WarmupRunner.start( // JIT warm-up
             () -> manager(host),
             options.settings(),
             engineProxy,

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a marker file beside the daemon's socket that tells the CLI to use this daemon and
- * ignore the current Docker context. The file exists until the swarm adopts the default {@link
- * Default#DOCKER_CONTEXT}. It outlives the daemon, so that the CLI does not switch to another swarm
- * while this daemon is down.
+ * Maintains a marker file beside the Skep daemon's socket that tells the CLI to use this daemon and
+ * ignore the current Docker context. The file exists until the swarm adopts the newer default
+ * behaviour {@link Default#DOCKER_CONTEXT}. It outlives the daemon, so that the CLI does not switch
+ * to another swarm while this daemon is down.
  */
 final class NoContextsMarker {
   private static final Logger LOG = LoggerFactory.getLogger(NoContextsMarker.class);
@@ -41,7 +41,7 @@ final class NoContextsMarker {
             .toList();
   }
 
-  /** Updates the file periodically; {@code defaults} identifies the swarm's release defaults. */
+  /** {@code defaults} identifies the release whose default behaviours the swarm uses. */
   static void start(ActorSystem<?> system, List<ListenAddress> hosts, IntSupplier defaults) {
     NoContextsMarker marker = new NoContextsMarker(hosts, defaults);
     var _ =

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Limits the rate at which nodes are marked down while most nodes are silent. The fault is then
- * more likely near the leader than in the nodes, and the remaining nodes could not take all tasks.
- * Times are nanoseconds of a monotonic clock.
+ * Limits the rate at which nodes are marked down while most nodes send no heartbeats. The fault is
+ * then more likely near the leader than in the nodes, and the remaining nodes could not take all
+ * tasks. Times are nanoseconds of a monotonic clock.
  */
 final class NodeDownLimiter {
   /** At most 1 in this many nodes may be marked down per interval. */
@@ -33,13 +33,7 @@ final class NodeDownLimiter {
     markedDown.remove(node);
   }
 
-  /**
-   * Returns the nodes that may be marked down now.
-   *
-   * @param due the nodes whose timeout has expired
-   * @param silent how many nodes are silent, including the due ones
-   * @param watched how many nodes are not down
-   */
+  /** Returns the timed-out nodes that may be marked down now. The silent ones include them. */
   List<NodeId> admit(List<NodeId> due, int silent, int watched, long now) {
     if (silent == 0) {
       markedDown.clear();

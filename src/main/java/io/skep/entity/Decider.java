@@ -5,11 +5,9 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of one kind of entity. Both methods are pure: no I/O, clock, randomness or logging.
- *
- * @param <C> commands
- * @param <E> events
- * @param <S> state; null until the first event
+ * The rules of one kind of event-sourced entity, with commands {@code C}, events {@code E} and
+ * state {@code S}, which is null until the first event. Both methods are pure: no I/O, clock,
+ * randomness or logging.
  */
 public interface Decider<C, E, S> {
   /** Decides on a command; a repeated command is accepted without events. */

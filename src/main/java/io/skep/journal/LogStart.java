@@ -10,10 +10,9 @@ import java.time.Instant;
  * @param writtenAt when that event was written, in milliseconds since 1970
  */
 public record LogStart(long index, long writtenAt) {
-  /** The start of a log of which nothing is archived. */
   public static final LogStart NONE = new LogStart(0, 0);
 
-  /** The persistence ID of the {@link #placeholder} event. */
+  /** The Pekko persistence ID of the {@link #placeholder} event. */
   public static final String PERSISTENCE_ID = "skep|start";
 
   /** Returns what readers get instead of the archived event; its payload is this record. */

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class DiscoveryPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryPublisher.class);
 
-  private final LiveView view;
+  private final LiveView view; // this manager's copy of the swarm's state
   private final List<Discovery> backends;
   private volatile List<String> loggedErrors = List.of();
 
@@ -29,7 +29,7 @@ final class DiscoveryPublisher {
     List<String> errors = new ArrayList<>();
     for (Discovery backend : addresses.isEmpty() ? List.<Discovery>of() : backends) {
       try {
-        // A restored swarm must not overwrite the addresses of the swarm that it came from.
+        // A swarm forked from another's backup must not overwrite that swarm's addresses.
         if (view.current().separatedAfter() > 0) {
           backend.announceUnlessTaken(addresses);
         } else {

@@ -19,10 +19,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
     unreachable = Set.copyOf(unreachable);
   }
 
-  /**
-   * The liveness of all nodes. A node that has restarted may have several members; it is reachable
-   * if one of them is.
-   */
+  /** A restarted node may have several members; it is reachable if one of them is. */
   Map<NodeId, Liveness> nodes() {
     Map<NodeId, Liveness> nodes = new TreeMap<>();
     for (Member member : members.values()) {
@@ -37,7 +34,6 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
     return nodes;
   }
 
-  /** Whether there is a reachable member at this address. */
   boolean isReachableAt(Address address) {
     return members.values().stream()
         .anyMatch(each -> each.address().equals(address) && isActive(each) && isReachable(each));
@@ -75,7 +71,6 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         && isReachable(other);
   }
 
-  /** The addresses of all members that belong to a node. */
   List<Address> addresses(NodeId node) {
     return members.values().stream()
         .filter(each -> node(each).equals(node.value()))

@@ -2,11 +2,7 @@ package io.skep.model;
 
 import java.util.List;
 
-/**
- * The result of validating a command: the events to store, or a rejection. Has no side effects.
- *
- * @param <E> the entity's event type
- */
+/** The result of validating a command: the events to store, or a rejection. */
 public sealed interface Decision<E> {
   /** The command is accepted; there are no events if it changes nothing. */
   record Accepted<E>(List<E> events) implements Decision<E> {
@@ -21,12 +17,10 @@ public sealed interface Decision<E> {
     return new Accepted<>(List.of(event));
   }
 
-  /** Accepts the command, with the event only if {@code changes} is true. */
   static <E> Decision<E> acceptIf(boolean changes, E event) {
     return changes ? accept(event) : noChange();
   }
 
-  /** Accepts the command without any event. */
   static <E> Decision<E> noChange() {
     return new Accepted<>(List.of());
   }

@@ -3,30 +3,31 @@ package io.skep.model;
 import io.skep.model.Rejection.Code;
 
 /**
- * The features that need a storage format newer than 1, and so cannot be used until a rolling
- * upgrade has reached that format. Code asks the swarm view or a node's release about a feature,
- * instead of comparing format numbers.
+ * The features that need a storage format (the version of the data that nodes store and exchange)
+ * newer than 1, and so cannot be used until a rolling upgrade has reached that format. Code asks
+ * the swarm's state or a node's release about a feature, instead of comparing format numbers.
  *
- * <p>A constant's comment says what would go wrong with a node of an older release. The table in
+ * <p>A constant's Javadoc says what would go wrong with a node of an older release. The table in
  * {@code docs/reference/upgrades.md} is generated from this enum.
  */
 public enum Feature {
   SUBSCRIPTIONS(2, "a subscription"),
-  PLAIN_CONTAINERS(2, "a plain container in a network of the swarm"),
+  PLAIN_CONTAINERS(2, "a plain container in a network of the swarm"), // plain: not a task
   NETWORK_OPTIONS(2, "a network with --config-from or --aux-address"),
   REPAIR_RECORDS(2, "a record of repaired networks", "the repair happens without an event"),
   RETENTION(2, "removing history", "the retention removes no history"),
   ACCESS_CONTROL(2, "access control"),
-  EXEC_RECORDS(
+  EXEC_RECORDS( // audit records of docker exec and similar commands
       2,
       "a record of entering a task",
       "docker exec, attach, cp and kill work only for this host's tasks, and are not recorded as"
           + " such: 'skep log' has a refused record for them"),
-  APPROVAL_ENDS(
+  APPROVAL_ENDS( // of a second user's approval for a request
       3,
       "ending an approval",
       "an approval holds for its whole hour: it is not used up, and cannot be withdrawn"),
   CLIENT_CA_ROTATION(3, "rotating the CA of clients"),
+  // Audit records of API requests.
   REQUEST_RECORDS(3, "a record of a request", "each node keeps its records on its disk"),
   DEPLOYMENTS(3, "skep deploy"),
   /** An older leader would remove one-off tasks as orphans. */
@@ -39,6 +40,7 @@ public enum Feature {
   CLUSTER_VOLUMES(3, "a cluster volume"),
   /** An older leader would hand out empty secrets. */
   SECRET_DRIVERS(3, "a secret with a driver"),
+  // Scheduled runs and autoscaling are told apart from a user's updates.
   AUTOMATIC_UPDATES(3, "marking runs and scalings", "each replaces the previous spec"),
   SCHEDULE_DAYS(3, "cron's rule for days in schedules", "the leader's release decides"),
   LIMITED_REBALANCE(3, "a rebalance by a user with limited rights", "it must name the services"),
@@ -81,7 +83,7 @@ public enum Feature {
       5,
       "a finding or decision about a local volume",
       "lost volumes are not noticed, and the commands that repair them are refused"),
-  ADOPTED_DEFAULTS(5, "adopting other defaults"),
+  ADOPTED_DEFAULTS(5, "adopting other defaults"), // skep upgrade defaults
   BUILD_TAGS(
       5, "finding a build by its own tag", "it goes by its name while a manager is not upgraded"),
   /** An older leader would keep the tasks of a stopped service running. */

@@ -33,7 +33,7 @@ public final class FirstNode {
         cluster,
         new NodeId(new IdSource(new SecureRandom()).next()),
         NodeRole.MANAGER,
-        true,
+        true, // already a member of the Raft group
         advertise.host(),
         listen.toString(),
         advertise.port(),
@@ -43,7 +43,6 @@ public final class FirstNode {
         dataPath);
   }
 
-  /** Signs the manager's certificate with the root CA, and writes it to the key store. */
   public static void certify(
       SwarmSpec spec,
       SwarmState state,

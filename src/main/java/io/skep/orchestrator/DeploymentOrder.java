@@ -43,7 +43,7 @@ public sealed interface DeploymentOrder {
    * rejection fails the deployment, unless it is rolling back or only cleaning up.
    */
   default Optional<DeploymentCommand> onRejection(Rejection rejection, boolean rollingBack) {
-    if (rejection instanceof ObjectRejection.OutOfSequence) {
+    if (rejection instanceof ObjectRejection.OutOfSequence) { // the object has changed meanwhile
       return Optional.empty();
     }
     return switch (this) {

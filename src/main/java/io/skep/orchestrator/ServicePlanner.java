@@ -32,8 +32,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the commands for one service at a time. A single planner covers replicas, restarts and
- * updates, so that they never fill the same slot twice.
+ * Plans the commands for one service at a time, from a view (snapshot) of the swarm's state. A
+ * single planner covers replicas, restarts and updates, so that they never fill a slot twice.
  */
 public final class ServicePlanner implements Planner<ServiceId> {
   static final String NAME = "orchestrator";
@@ -45,7 +45,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     this(ids, Limits.DEFAULT);
   }
 
-  /** {@code ids} generates task IDs. Services that exceed {@code limits} get no further slots. */
+  /** Services that exceed {@code limits} get no further slots. */
   public ServicePlanner(Supplier<TaskId> ids, Limits limits) {
     this.ids = ids;
     this.limits = limits;
@@ -61,7 +61,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     Plan.Builder builder = new Plan.Builder();
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
-      if (!OneOff.isOneOff(id)) {
+      if (!OneOff.isOneOff(id)) { // the tasks of "skep run" have a service ID without a service
         removeOrphans(view, id, builder);
       }
       return builder.build();
@@ -71,8 +71,8 @@ public final class ServicePlanner implements Planner<ServiceId> {
   }
 
   /**
-   * Plans from all slots. Returns a factory for the incremental planner of the following steps,
-   * which supplies null if the service has none.
+   * Plans from all of the service's slots. Returns a supplier of the planner that continues from
+   * this plan incrementally, which supplies null if this service cannot be planned that way.
    */
   static Supplier<@Nullable IncrementalPlanner> planAllSlots(ServiceContext service) {
     if (service.service().isStopped()) {
@@ -153,7 +153,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> affectedByNode(before, after, new NodeId(event.id()));
-      case DataEvent.SlotsReturned changed ->
+      case DataEvent.SlotsReturned changed -> // back to older copies of their volumes
           changed.services().stream()
               .flatMap(name -> after.serviceNamed(name).stream())
               .collect(Collectors.toSet());
@@ -167,6 +167,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     };
   }
 
+  /** A move transfers local volumes between nodes; "homes" are the nodes that hold them. */
   private static boolean mayBeAffectedByMove(
       SwarmView view, MoveId id, @Nullable Versioned<Service> service) {
     String name = service == null ? "" : service.value().name();
@@ -177,7 +178,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
             .anyMatch(use -> use.service().equals(name));
   }
 
-  /** Whether the task is of an update that may wait for an unhealthy node with the slot's data. */
+  /** Whether an update made the task, which may wait for an unhealthy node with its volumes. */
   private static boolean isUpdateWithLocalData(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -185,14 +186,14 @@ public final class ServicePlanner implements Planner<ServiceId> {
         .isPresent();
   }
 
-  /** Ignores a status unless the task runs, ended, cannot be placed or is ready to replace one. */
+  /** Ignores a status unless the task runs, ended, is pending, or is ready to replace another. */
   private static Set<ServiceId> affectedByStatus(
       SwarmView before, SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
     TaskState state = changed.status().state();
     Task task = after.task(new TaskId(event.id())).map(Versioned::value).orElse(null);
     if (state != null && state.isTerminal()) {
       Set<ServiceId> services = new HashSet<>(serviceOf(after, after, event));
-      // The reaper may already have removed the task.
+      // The cleanup of ended tasks may already have removed it.
       after
           .task(new TaskId(event.id()))
           .or(() -> before.task(new TaskId(event.id())))

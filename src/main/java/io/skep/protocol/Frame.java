@@ -49,9 +49,8 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface Frame {
   /**
-   * From the agent: opens the session, and requests all assignments.
-   *
-   * @param lacking tasks whose secrets and configs the node has lost; older agents do not send it
+   * From the agent: opens the session, and requests all assignments. {@code lacking} are the tasks
+   * whose secrets and configs the node has lost; older agents do not send it.
    */
   record Register(
       NodeId node,
@@ -128,7 +127,6 @@ public sealed interface Frame {
       timers.startTimerWithFixedDelay(message, message, first, interval);
     }
 
-    /** Scales an interval or a timeout by the factor. */
     public Duration scale(Duration normal) {
       return Duration.ofNanos(normal.toNanos() * factor);
     }
@@ -142,20 +140,16 @@ public sealed interface Frame {
   }
 
   /**
-   * From the agent: this node leaves the swarm.
-   *
-   * @param stopping whether the node is still stopping its tasks; when that is done, a second frame
-   *     follows
+   * From the agent: it leaves the swarm. If still stopping its tasks, it sends this again later.
    */
   record Leave(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopping) implements Frame {}
 
-  /** From the agent: its daemon stops and will come back; the tasks keep running. */
+  /** From the agent: its Skep daemon stops and will come back; the tasks keep running. */
   record Stop() implements Frame {}
 
   /**
-   * From the manager: a part of an assignment; see {@link AgentMessage.Assignments}.
-   *
-   * @param more whether further parts of the same assignment follow
+   * From the manager: a part of the node's assigned tasks; see {@link AgentMessage.Assignments}.
+   * {@code more} says that further parts follow, {@code complete} that all tasks are included.
    */
   record Assign(
       long term,
@@ -175,7 +169,7 @@ public sealed interface Frame {
   /** From the manager: a part of a {@link NetworkUpdate}. */
   record Networks(NetworkUpdate update) implements Frame {}
 
-  /** From the agent: it has applied this network version; see {@link DispatcherMessage}. */
+  /** From the agent: it has applied this version, and restored the settings in repairs. */
   record NetworksApplied(
       long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> repairs)
       implements Frame {
@@ -200,7 +194,7 @@ public sealed interface Frame {
    *     a node of its own {@link Cell}; else null
    * @param managers the control addresses of all managers, host:port
    * @param ids the managers' node IDs by address, for display only; earlier releases send none
-   * @param defaults the format number of the release whose defaults the swarm uses; 0 if unknown
+   * @param defaults identifies the release whose default behaviours the swarm uses; 0 if unknown
    */
   record Managers(
       long term,
@@ -257,7 +251,6 @@ public sealed interface Frame {
   /**
    * From the agent: the state of its gossip group, sent after {@link Cell} and on each change.
    *
-   * @param cell the number of the cell
    * @param address this node's gossip address, host:port
    * @param alone whether this node reaches no other node
    * @param missing the nodes that this node has seen before and no longer reaches
@@ -277,18 +270,11 @@ public sealed interface Frame {
   }
 
   /**
-   * A node whose clock differs from those of most nodes.
-   *
-   * @param name the node's hostname
-   * @param seconds how far the clock is ahead; negative if it is behind
+   * A node, with its hostname, whose clock is this many seconds ahead of most; behind if negative.
    */
   record Clock(NodeId node, String name, long seconds) {}
 
-  /**
-   * From the manager: send the log of this task to the control port, under this id.
-   *
-   * @param deflate whether the manager accepts {@linkplain LogProtocol#deflate compressed} records
-   */
+  /** From the manager: send this task's log to the control port, optionally compressed. */
   record Logs(
       String id,
       TaskId task,
@@ -302,7 +288,6 @@ public sealed interface Frame {
   /** From the manager: a request, answered by an {@link Answer} with the same id. */
   record Ask(long id, AgentQuestion question) implements Frame {}
 
-  /** From the agent: see {@link Ask}. */
   record Answer(long id, AgentAnswer answer) implements Frame {}
 
   /** From the leader: tunnel the node's Docker API to the manager at this control address. */

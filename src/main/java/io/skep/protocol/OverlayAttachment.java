@@ -1,8 +1,4 @@
 package io.skep.protocol;
 
-/**
- * The attachment of a task to an overlay network.
- *
- * @param address the task's address, with the prefix length of the subnet
- */
+/** A task's attachment to an overlay network. The address includes the prefix length. */
 public record OverlayAttachment(OverlayNetwork network, String address) {}

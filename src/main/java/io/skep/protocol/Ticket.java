@@ -9,7 +9,7 @@ package io.skep.protocol;
  * @param key in base64; encrypts this transfer from end to end
  */
 public record Ticket(String id, String relay, String key) {
-  public static final String LOCAL_RELAY = "its own port";
+  public static final String LOCAL_RELAY = "its own port"; // a placeholder, not an address
 
   @Override
   public String toString() {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Updates the records of local volumes for one step of a move of volumes between nodes. A slot's
- * {@link Loss} says how it has lost data, and follows the data to the new node.
- *
- * @param index the log index of the step's event
+ * Updates the records of local volumes for one step of a move, which transfers volumes between
+ * nodes in parts. A record's users are the service slots that have mounted the volume. A user's
+ * {@link Loss} says how it has lost data, such as by leaving it on another node, and follows the
+ * data to the new node. {@code index} is the log index of the step's event.
  */
 record MovedVolumeRecords(VolumeRecordFold fold, long index) {
   void apply(MoveSpec move, MoveEvent.Step step) {
@@ -62,8 +62,8 @@ record MovedVolumeRecords(VolumeRecordFold fold, long index) {
   }
 
   /**
-   * Records the new copy of a moved volume, which gets its own ID. A slot that had left the old
-   * copy now counts as having left the new one.
+   * Records the new copy of a moved volume, which gets its own ID. A slot that had started
+   * elsewhere without the old copy now counts as lacking the new one.
    */
   private void recordArrival(VolumeRecord old, DataHost to) {
     List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
@@ -77,7 +77,7 @@ record MovedVolumeRecords(VolumeRecordFold fold, long index) {
     fold.put(withoutLoss(old));
   }
 
-  /** Keeps the loss of slots that had left a lost copy, when a move overwrites that copy. */
+  /** A move overwrites a lost copy: slots that had left it now count as having started empty. */
   private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
     VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
     fold.put(

@@ -4,7 +4,7 @@ import io.skep.ca.PkiException;
 import java.security.cert.CertificateException;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which failures of a join are retried, and translates the others to error responses. */
+/** Decides which failures to join a swarm are retried, and turns the others into responses. */
 final class JoinFailures {
   private static final int UNAVAILABLE = 503;
 

@@ -43,6 +43,7 @@ final class LogTimes {
 
   /** Returns the time of a placement: just after the last event that its scheduling round saw. */
   Instant placementTime(SchedulingRound round) {
+    // seen() is that event's index; turn() is the task's position within the round.
     return times
         .get(Math.clamp(round.seen() - firstIndex, 0, times.size() - 1))
         .plusNanos(1L + round.turn());

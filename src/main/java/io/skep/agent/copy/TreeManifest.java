@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the receiver's copy of a tree, with the hashes of its files' chunks, for the sender. This
+ * Lists the receiver's copy of a directory tree, with its files' chunk hashes, for the sender. This
  * is needed if either side has forgotten the previous pass of the copy, or that pass was aborted.
  * The receiver reads its whole copy, but data that is already correct is not sent again.
  */
@@ -22,7 +22,10 @@ final class TreeManifest implements TreeWalk.Visitor {
     this.out = out;
   }
 
-  /** Writes the listing, and rebuilds the pool of extra hard links (see {@link FileSender}). */
+  /**
+   * Writes the listing, and refills {@code pool} with an extra hard link to each large or
+   * hard-linked file, named by its pool ID, from which the receiver can give it new names.
+   */
   static void write(Directory root, Directory pool, Path scratchDir, DataOutputStream out)
       throws IOException {
     Trees.deleteContents(pool);
@@ -96,7 +99,7 @@ final class TreeManifest implements TreeWalk.Visitor {
   }
 
   private void writeChunkHashes(Inode inode, FileStatus status) throws IOException {
-    try (Inode file = inode.open(false)) {
+    try (Inode file = inode.open(false)) { // read-only
       // Read from the disk, because after a failed write the page cache still has the new data.
       file.dropCachedPages();
       reader.begin(status);

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects local volumes in the engine's volumes directory, and marks each with an ID. The mark is
- * a file beside the volume's {@code _data}, so containers cannot see it and it is deleted with the
- * volume. Each volume ID starts with the ID of the volumes directory (the disk ID), which
+ * Inspects local volumes in the Docker Engine's volumes directory, and marks each with an ID. The
+ * mark is a file beside the volume's {@code _data}, so containers cannot see it and it is deleted
+ * with the volume. Each volume ID starts with the ID of the volumes directory (the disk ID), which
  * distinguishes a removed volume from one whose disk is missing. Thread-safe.
  */
 public final class VolumeFiles implements VolumeDisk {
@@ -40,7 +40,7 @@ public final class VolumeFiles implements VolumeDisk {
   private static final String DATA_DIR = "_data";
   private static final Duration DIRECTORY_CACHE_TTL = Duration.ofMinutes(1);
 
-  /** PostgreSQL's lock file does not work between containers, and Redis has none. */
+  /** Databases that allow a second container: PostgreSQL's lock fails there, Redis has none. */
   private static final Set<String> DATABASE_FILES =
       Set.of("postmaster.pid", "dump.rdb", "appendonly.aof", "appendonlydir");
 
@@ -58,7 +58,7 @@ public final class VolumeFiles implements VolumeDisk {
   private record CachedDirectory(Optional<Path> path, long foundAtNanos) {}
 
   private final Engine engine;
-  private final MovedVolumes movedVolumes;
+  private final MovedVolumes movedVolumes; // records which volumes have moved to other hosts
   private volatile @Nullable CachedDirectory cachedDirectory;
 
   public VolumeFiles(Engine engine) {
@@ -82,7 +82,7 @@ public final class VolumeFiles implements VolumeDisk {
         || System.nanoTime() - cached.foundAtNanos() > DIRECTORY_CACHE_TTL.toNanos()
         || cached.path().filter(Files::notExists).isPresent()) {
       try {
-        // A non-root daemon may find the directory but be unable to read it.
+        // A non-root Skep daemon may find the directory but be unable to read it.
         cached =
             new CachedDirectory(
                 Optional.of(engine.volumes().directory()).filter(Files::isReadable),
@@ -180,7 +180,6 @@ public final class VolumeFiles implements VolumeDisk {
         : absolute;
   }
 
-  /** Whether the directory has any entry other than {@code lost+found}. */
   static boolean hasFiles(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.anyMatch(entry -> !entry.endsWith("lost+found"));
@@ -232,7 +231,7 @@ public final class VolumeFiles implements VolumeDisk {
     return (Long) Files.getAttribute(directory, "unix:ino");
   }
 
-  /** Reads a volume's mark. A corrupt mark counts as absent, so a volume with files is accepted. */
+  /** Reads a volume's mark. A corrupt one counts as absent, so that the files remain usable. */
   private static Optional<Mark> readMark(Path volume) throws IOException {
     String text = readOrEmpty(volume.resolve(MARK_FILE));
     try {

@@ -114,7 +114,6 @@ final class GatewayMasks {
     listedAtNanos = System.nanoTime();
   }
 
-  /** Adds the masks for all known containers to an endpoint's settings. */
   void addTo(ObjectNode endpoint) {
     Stream<String> generated = members.values().stream().flatMap(Member::generatedNames);
     links(Stream.concat(userChosenNames(), generated.limit(MAX_GENERATED_NAMES)))
@@ -128,7 +127,7 @@ final class GatewayMasks {
     return !links(userChosenNames()).allMatch(existing::contains);
   }
 
-  /** Returns user-chosen names in several cases, as links are case-sensitive and DNS is not. */
+  /** Returns user-chosen names as given, lower and upper case: links match case, DNS does not. */
   private Stream<String> userChosenNames() {
     return Stream.concat(
             members.values().stream().flatMap(Member::userChosenNames), pendingHostnames.stream())

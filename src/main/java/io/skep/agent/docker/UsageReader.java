@@ -58,7 +58,7 @@ final class UsageReader {
     }
   }
 
-  /** Parses the engine's stats response; empty for a stopped container, which has no CPU time. */
+  /** Parses the Docker Engine's stats; empty for a stopped container, which has no CPU time. */
   static Optional<ContainerUsage> parseStats(JsonNode stats) {
     long cpuNanos = stats.at("/cpu_stats/cpu_usage/total_usage").asLong();
     JsonNode details = stats.at("/memory_stats/stats");
@@ -67,6 +67,7 @@ final class UsageReader {
     long bytes = Math.max(0, stats.at("/memory_stats/usage").asLong() - inactive);
     return cpuNanos == 0
         ? Optional.empty()
+        // true marks a sample from the engine's API, which is costly to poll.
         : Optional.of(new ContainerUsage(cpuNanos, bytes, true));
   }
 }

@@ -32,9 +32,9 @@ public final class ImageCleanup implements AutoCloseable {
   private final CleanupSettings settings;
   private final NodeImages images;
   private final ImageStore store;
-  private final CleanupSwarm swarm;
+  private final CleanupSwarm swarm; // the cleanup's queries and reports to the managers
   private final InstantSource clock;
-  private final EngineCalls calls = new EngineCalls(1, 1);
+  private final EngineCalls calls = new EngineCalls(1, 1); // runs one round at a time
   private final Semaphore wakeUp = new Semaphore(0);
   private volatile Optional<String> problem = Optional.empty();
   private volatile boolean closed;
@@ -112,7 +112,7 @@ public final class ImageCleanup implements AutoCloseable {
     return work.run(new CleanupRound(settings, images, store, swarm, disk));
   }
 
-  /** Stops tracking images that a user loads or tags, which may show only as an engine event. */
+  /** Stops tracking images that a user loads or tags; only an engine event may reveal that. */
   private @Nullable Void watchImageEvents() throws InterruptedException {
     while (!closed) {
       try {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Inspects volumes before a move: their sizes, containers, and why they cannot move. Blocks. */
+/**
+ * Inspects volumes before a move to another node: their sizes, the containers that use them, and
+ * any obstacle (the reason why one cannot move). Blocks.
+ */
 final class Surveys {
   private Surveys() {}
 
@@ -43,7 +46,7 @@ final class Surveys {
     }
     Optional<VolumeStore.Volume> volume = host.find(name);
     if (volume.isEmpty()) {
-      return new VolumeSurvey.Volume(name, false, true, 0, 0, "", users);
+      return new VolumeSurvey.Volume(name, false, true, 0, 0, "", users); // absent, so empty
     }
     try {
       String obstacle = host.obstacle(name, volume.get());

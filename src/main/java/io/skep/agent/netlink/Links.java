@@ -90,12 +90,7 @@ public record Links(Map<String, Link> byName) {
     }
   }
 
-  /**
-   * The settings of a VXLAN device.
-   *
-   * @param id the VXLAN network identifier
-   * @param local its source address; empty for any
-   */
+  /** The settings of a VXLAN device: its VNI, UDP port and source address (empty for any). */
   public record Vxlan(long id, int port, String local) {}
 
   /** Reads the devices in the network namespace of a process, or of this thread if pid is 0. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Extracts the subnets that overlay networks must avoid from kernel and engine listings. */
+/** Extracts the subnets that overlay networks must avoid from kernel and Docker listings. */
 final class RouteTable {
   /** Shorter prefixes act as a default route, such as the two /1 routes that a VPN adds. */
   private static final int MIN_PREFIX_LENGTH = 7;

@@ -10,7 +10,7 @@ import io.skep.state.Horizon;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code GET /skep/v1/retention}: the horizon, the point from which the history is complete. */
+/** {@code GET /skep/v1/retention}: the horizon, the log index from which history is complete. */
 public final class RetentionRoutes {
   private final Gate gate;
 
@@ -30,8 +30,8 @@ public final class RetentionRoutes {
       json.put("time", horizon.time().toString());
     }
     json.put("last", gate.manager().view().current().index());
-    json.put("removed", horizon.events());
-    json.put("archived", horizon.archived());
+    json.put("removed", horizon.events()); // how many events have lost their content
+    json.put("archived", horizon.archived()); // the index of the last archived event
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 }

@@ -4,11 +4,11 @@ import io.skep.command.Commands;
 import io.skep.raft.Managers;
 import io.skep.state.LiveView;
 
-/** The parts of this manager that the routes of the node-to-node control port need. */
+/** What the HTTP routes of the node-to-node control port need from this manager. */
 public interface LocalManager {
-  LiveView view();
+  LiveView view(); // this manager's continuously updated copy of the swarm's state
 
-  /** Commands fail as unavailable unless this manager is the leader. */
+  /** Submits commands, which fail as unavailable unless this manager is the leader. */
   Commands commands();
 
   /** The Raft group. */

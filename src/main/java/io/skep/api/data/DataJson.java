@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Renders local volumes as JSON. A volume may have several copies on the nodes: the current copy,
- * which a service's slot uses, and old ones, such as those left behind by a move.
+ * which a service's slot (a "user") mounts, and old ones, such as those left behind by a move.
  *
  * @param surveys the nodes' reports with volume sizes; empty if the nodes were not queried
  */
@@ -80,6 +80,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
         slot.put("slot", user.slot());
       }
     }
+    // "left": the slot started on another node without this copy, and that is unresolved.
     ArrayNode copies = json.putArray("oldCopies");
     older.forEach(
         old ->
@@ -105,6 +106,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                         .flatMap(user -> DataFault.of(data, each, user).stream()))
             .findFirst();
     json.put("problem", fault.map(DataFault::reason).orElse(""));
+    // suggested commands
     fault.map(DataFault::remedies).orElse(List.of()).forEach(json.putArray("next")::add);
     return json;
   }
@@ -123,6 +125,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                 .orElse("removed"));
     json.put(
         "state",
+        // GIVEN_UP: the data was lost, and tasks may start without it.
         record.state() == CopyState.GIVEN_UP
             ? "empty"
             : record.state().name().toLowerCase(Locale.ROOT));
@@ -133,7 +136,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     return json;
   }
 
-  /** Returns the plan of a restore, with its task if an earlier request has started one. */
+  /** Returns the plan to restore a backup, with its task if an earlier request has started one. */
   ObjectNode restore(BackupRestore.Plan plan, Optional<TaskId> run) {
     ObjectNode json =
         Json.object()

@@ -34,7 +34,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
                                 new ImageQueries(swarm, principal), images.withFacts(facts))));
   }
 
-  /** Resolves tags with the service's stored login, where the client's login was refused. */
+  /** Resolves tags with the service's stored registry login, where the client's was refused. */
   private StackImages withStoredLogins(StackImages images) {
     Map<String, StackOptions.Resolved> resolved = new HashMap<>();
     images
@@ -52,7 +52,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
 
   /** Asks the nodes which of the images they have. */
   CompletionStage<ImageFacts> find(List<String> names, List<NodeId> nodes) {
-    AgentQuestion find = new AgentQuestion.FindImages(names);
+    AgentQuestion find = new AgentQuestion.FindImages(names); // "Asked" pairs a node with a query.
     return new ImageQueries(swarm, principal)
         .ask(nodes.stream().map(node -> new Asked(node, find)).toList())
         .thenApply(

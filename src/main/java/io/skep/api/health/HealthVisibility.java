@@ -22,11 +22,11 @@ import java.util.function.Supplier;
 /**
  * Filters the details of a health check down to what the client has the right to read.
  *
- * @param view empty unless this node is a manager
+ * @param view the swarm's state; empty unless this node is a manager
  */
 public record HealthVisibility(
     Supplier<Optional<SwarmView>> view, Function<Principal, Rights> rights) {
-  /** The health components whose messages may contain the name of any service. */
+  /** The components whose messages may name any service; "duties" are the leader's loops. */
   private static final Set<String> COMPONENTS_NAMING_SERVICES = Set.of("duties", "limits");
 
   SortedMap<String, HealthVerdict> unhealthyServices(ApiRequest request) {

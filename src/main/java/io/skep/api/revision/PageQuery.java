@@ -6,11 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The page of a service's revisions that a request asks for.
- *
- * @param before the page ends before this revision
- * @param limit the maximum number of lines
- * @param fold whether consecutive scheduled runs, or automatic scalings, merge into one line
+ * The page of a service's revisions that a request asks for: at most {@code limit} entries, older
+ * than revision {@code before}. {@code fold} merges consecutive scheduled runs or autoscalings.
  */
 record PageQuery(long before, int limit, boolean fold) {
   private static final int DEFAULT_LIMIT = 50;

@@ -95,7 +95,7 @@ public final class UiRoutes {
   }
 
   private synchronized ApiResponse createLink(ApiRequest request) {
-    gate.manager();
+    gate.manager(); // throws unless this node is a manager
     ListenAddress loopback = loopback(request.json().path("port"));
     return ApiResponse.json(
         201,

@@ -44,9 +44,8 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   }
 
   /**
-   * Stores the scope in a request header, overwriting any value sent by the client. Blocks.
-   *
-   * @param rights a client with rights to only one kind of volume is never routed to the other
+   * Stores the scope in a request header, overwriting any value sent by the client. Blocks. A
+   * client with rights to only one kind of volume is never routed to the other.
    */
   public void decide(IncomingRequest request, Rights rights) throws IOException {
     request.setHeader(HEADER, isAboutCluster(request, rights) ? CLUSTER : "local");
@@ -89,7 +88,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
     boolean clusterAllowed = rights.allowsSome(new Action(verb, Kind.CLUSTER_VOLUME));
     boolean localAllowed = rights.allows(new Action(verb, Kind.VOLUME));
-    // A client with neither right but read access learns which cluster right is missing.
+    // Route a client that may only read cluster volumes there, so the denial names that right.
     boolean explainsDenial =
         !localAllowed && rights.allows(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
     if (swarm == null || !(clusterAllowed || explainsDenial)) {
@@ -105,7 +104,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     }
     if (!VolumeLookup.exists(swarm.view().current(), name)
         && !Gate.acceptsStale(request.head().headers())) {
-      // The view may be stale, so catch up. Without a leader, the engine's 404 stands.
+      // This manager's state may be stale, so catch up. Without a leader, the 404 stands.
       Gate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
     }
     return VolumeLookup.exists(swarm.view().current(), name);

@@ -35,7 +35,6 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   /** The snapshot bytes per event, limited so that the event fits into a Raft entry. */
   private static final int PART_BYTES = 192 << 10;
 
-  /** Returns the persistence id of the record for the events up to an index. */
   public static String persistenceId(long index) {
     return EntityKind.HISTORY.persistenceId(Long.toString(index));
   }
@@ -46,10 +45,8 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   }
 
   /**
-   * Finds the last complete record among the events of its entity.
-   *
-   * @throws JournalUnavailableException if there is none, for example because more events have been
-   *     archived since
+   * Finds the last complete record among the events of its entity. Throws {@link
+   * JournalUnavailableException} if there is none, as when more events have been archived since.
    */
   public static ArchiveRecord findIn(List<StoredEvent> events, long index) {
     for (int last = events.size() - 1; last >= 0; last--) {

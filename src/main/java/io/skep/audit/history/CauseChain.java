@@ -37,7 +37,7 @@ public final class CauseChain {
   /** A safeguard: real chains are much shorter, so a longer one means that the log is corrupt. */
   private static final int MAX_CHAIN_LENGTH = 1000;
 
-  /** Enough to cover a volume's move between two nodes, including errors. */
+  /** Enough to cover a cluster volume's move between two nodes, including errors. */
   private static final int MAX_VOLUME_EVENTS = 20;
 
   private final EventHistory eventHistory;
@@ -151,7 +151,7 @@ public final class CauseChain {
 
   /**
    * Adds the assignments that placed the task, its slot's tasks or the service's tasks away from
-   * their local volumes.
+   * their local volumes. {@link DataHomes} tracks which nodes hold those volumes.
    */
   private List<LoggedEvent> withRelocations(
       SwarmView view, List<LoggedEvent> chain, boolean ofService) {
@@ -173,7 +173,7 @@ public final class CauseChain {
                     : Stream.empty())
             .filter(CauseChain::leavesDataBehind)
             .toList();
-    // If the oldest move precedes the chain, adds its causes so that a command comes last.
+    // If the oldest relocation precedes the chain, adds its causes so that a command comes last.
     List<LoggedEvent> oldestMoveCauses =
         relocations.stream()
             .min(Comparator.comparingLong(LoggedEvent::index))
@@ -187,7 +187,6 @@ public final class CauseChain {
         .toList();
   }
 
-  /** Whether the event assigns a task to a node that does not have its local volumes. */
   static boolean leavesDataBehind(LoggedEvent event) {
     return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
         && assigned.leftBehind() != null;

@@ -38,7 +38,6 @@ public final class EventFilter implements Predicate<LoggedEvent> {
       Optional<String> request,
       Category category) {}
 
-  /** A category of events. */
   public enum Category {
     ALL,
     /**
@@ -50,15 +49,15 @@ public final class EventFilter implements Predicate<LoggedEvent> {
     REFUSED
   }
 
-  /** How many of a request's newest consequences are remembered; they take about 10 MB. */
+  /** How many events caused by the selected requests are remembered; they take about 10 MB. */
   private static final int MAX_CONSEQUENCES = 100_000;
 
   private final Query query;
   private final List<ObjectFilter> objects;
   private final Optional<ObjectFilter> principalNode;
-  private final TreeSet<Long> consequences = new TreeSet<>();
+  private final TreeSet<Long> consequences = new TreeSet<>(); // by log index
 
-  /** Creates a filter, which must be given the events in log order. */
+  /** The filter must be given the events in log order. */
   public EventFilter(Query query, EventHistory eventHistory) {
     this.query = query;
     this.objects =
@@ -118,6 +117,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         && principalNode.filter(it -> it.matchesEntity(node)).isPresent();
   }
 
+  /** Matches a principal such as {@code user:root(0)@MANAGER_ID} in full or by its parts. */
   private static boolean isBy(LoggedEvent event, String principal) {
     String qualified = event.recorded().meta().principal().toString();
     String name = event.recorded().meta().principal().name();

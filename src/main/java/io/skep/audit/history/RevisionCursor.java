@@ -7,12 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates backwards through a service's revisions.
+ * Iterates backwards through a service's revisions (numbered versions of its spec).
  *
  * <p>Most events do not store their revision number, so it is counted from a known one. An
  * automatic update, such as a scheduled run or a scaling, stores its number and the first number of
- * its series of such updates, so the cursor can skip the series. Each revision uses at least one
- * sequence number, so a skip never overshoots.
+ * its series of such updates, so the cursor can skip the series. Each revision uses at least one of
+ * the service's event sequence numbers, so a skip never overshoots.
  */
 final class RevisionCursor {
   private final EntityEvents events;
@@ -29,7 +29,7 @@ final class RevisionCursor {
     }
   }
 
-  /** An event that creates a revision. */
+  /** An event that creates a revision. The mark says whether the update was automatic. */
   record RevisionEvent(long sequenceNr, RevisionMark mark) {
     static Optional<RevisionEvent> of(StoredEvent event) {
       return RevisionMark.of(LoggedEvents.of(event).recorded())
@@ -41,7 +41,6 @@ final class RevisionCursor {
     }
   }
 
-  /** Creates a cursor that does not go below the sequence number {@code lowest}. */
   RevisionCursor(EntityEvents events, long lowest, Position start) {
     this.lowest = lowest;
     this.events = events;

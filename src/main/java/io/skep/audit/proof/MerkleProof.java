@@ -76,7 +76,7 @@ public final class MerkleProof {
     return Hash.node(root(start, middle), root(middle, end));
   }
 
-  /** The largest power of two that is smaller than the size. */
+  /** Returns k of the RFC: the largest power of two that is smaller than the size. */
   private static long splitPoint(long size) {
     return Long.highestOneBit(size - 1);
   }

@@ -7,11 +7,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * A text with signatures, as in C2SP {@code signed-note}.
- *
- * @param text ends with a newline
- */
+/** A text, which ends with a newline, with signatures, as in C2SP {@code signed-note}. */
 public record SignedNote(String text, List<Line> signatures) {
   static final String SIGNATURE_PREFIX = "\u2014 ";
 
@@ -24,11 +20,7 @@ public record SignedNote(String text, List<Line> signatures) {
     signatures = List.copyOf(signatures);
   }
 
-  /**
-   * Parses a note without checking its signatures.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
+  /** Does not check the signatures. Throws IllegalArgumentException for a malformed note. */
   public static SignedNote parse(String note) {
     int end = note.lastIndexOf(SEPARATOR);
     if (end < 0 || !note.endsWith("\n")) {

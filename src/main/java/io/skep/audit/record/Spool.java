@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the audit records that the leader has not confirmed, in memory and in a file to which each
- * change is appended as a line. A full or broken disk does not block requests: the records then
- * stay in memory only. Not thread-safe.
+ * Holds this node's audit records of API requests until the leader has confirmed them, in memory
+ * and in a file to which each change is appended as a line. A full or broken disk does not block
+ * requests: the records then stay in memory only. Not thread-safe.
  */
 final class Spool {
   private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
@@ -46,7 +46,7 @@ final class Spool {
   private long fileBytes;
   private @Nullable String ioError;
 
-  /** Counts the records dropped while full; updated only until it is handed out to be sent. */
+  /** Counts the records dropped while the spool is full; frozen once {@link #next} returns it. */
   private @Nullable RequestRecord lossRecord;
 
   /** Loads the file. Requests that were open when the daemon stopped get no outcome. */

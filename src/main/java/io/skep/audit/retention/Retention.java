@@ -33,14 +33,14 @@ public final class Retention {
   private static final int PAUSE_FACTOR = 4;
   private static final String BLOCKED_PREFIX = "no history is archived or removed: ";
 
-  /** How often to list a complete archive between writes, because buckets charge for it. */
+  /** How often an archive without gaps is listed, because object stores charge for listings. */
   private static final Duration LISTING_INTERVAL = Duration.ofMinutes(5);
 
-  private final LiveView view;
+  private final LiveView view; // the swarm's state; its horizon is where full history starts
   private final BooleanSupplier cancelled;
   private final HistoryRetention history;
   private final HistoryArchiver archiver;
-  private final RefusalRetention refusals;
+  private final RefusalRetention refusals; // for the events of refused commands
   private final RetentionSettings settings;
   private final boolean canArchive;
 
@@ -51,10 +51,8 @@ public final class Retention {
   private volatile long nextListing = System.nanoTime();
 
   /**
-   * Creates the retention for one term of leadership.
-   *
-   * @param cancelled whether the work must stop. Pending writes are not awaited, because the next
-   *     leader finishes them.
+   * Serves one term of leadership. Once {@code cancelled} is true, the work stops without awaiting
+   * pending writes, because the next leader finishes them.
    */
   public Retention(
       SwarmJournal journal,
@@ -145,8 +143,8 @@ public final class Retention {
   }
 
   /**
-   * Empties old events, unless the swarm has an archive and this manager merely lacks the setting,
-   * because the other managers would archive those events.
+   * Erases the content of old events, unless the swarm has an archive and this manager merely lacks
+   * the setting, because the other managers would archive those events.
    */
   private Optional<String> remove() {
     if (view.current().horizon().archived() > 0 && !settings.archiveOff()) {

@@ -25,8 +25,8 @@ final class TrackedService {
   private boolean updating;
 
   private long running;
-  private long finished;
-  private long expected;
+  private long finished; // completed tasks that are not to be restarted
+  private long expected; // the desired number of tasks if the service is global
 
   private TaskCounts taskCounts = TaskCounts.NONE;
   private long lastChangeMillis;
@@ -49,7 +49,6 @@ final class TrackedService {
     removed = true;
   }
 
-  /** Adds a task, which becomes the newest of its slot. */
   void addTask(TrackedTask task) {
     TrackedTask previous = newestBySlot.put(slot(task), task);
     if (previous != null) {
@@ -90,10 +89,7 @@ final class TrackedService {
 
   /**
    * Adds the time since the last change to the weekly sums if the task counts have changed, and
-   * tracks failure and recovery.
-   *
-   * @param time when the counts changed, in epoch milliseconds
-   * @param failure whether a failure changed them
+   * tracks failure and recovery. {@code time} is in epoch milliseconds.
    */
   void onCountsChanged(long time, boolean failure) {
     TaskCounts next = new TaskCounts(desiredTasks(), running);
@@ -117,7 +113,7 @@ final class TrackedService {
     failingSince = null;
   }
 
-  /** Adds the time up to the end of the period. */
+  /** Adds the time up to the end of the reported period. */
   void finish() {
     weeks.addTime(name, taskCounts, lastChangeMillis, weeks.end());
     if (failingSince != null) {

@@ -59,10 +59,10 @@ final class WebhookSender implements Runnable {
 
   private final Thread thread;
 
-  /** The index of the last event that was sent or filtered out. */
+  /** The log index of the last event that was sent or filtered out. */
   private long position;
 
-  private long acknowledged;
+  private long acknowledged; // the log index last stored as the subscription's cursor
 
   WebhookSender(SubscriptionId id, Webhooks.Context context, Consumer<Throwable> onFailure) {
     this.onFailure = onFailure;
@@ -75,7 +75,6 @@ final class WebhookSender implements Runnable {
     thread.start();
   }
 
-  /** Notifies the thread that the subscription has changed. */
   void wake() {
     if (changed.availablePermits() == 0) {
       changed.release();
@@ -124,7 +123,7 @@ final class WebhookSender implements Runnable {
         .map(Versioned::value);
   }
 
-  /** Returns the target; empty if the secret's key was destroyed, as it is on removal. */
+  /** Empty if the key that decrypts the signing secret was destroyed, as it is on removal. */
   private Optional<Target> target(Subscription subscription) {
     Webhook webhook = subscription.spec().webhook();
     SealedBytes secret = subscription.secret();
@@ -228,7 +227,7 @@ final class WebhookSender implements Runnable {
 
   private void acknowledge(long index) throws InterruptedException, ExecutionException {
     acknowledged = index;
-    submit(new Acknowledge(index, false));
+    submit(new Acknowledge(index, false)); // false: may be stored later, in a batch
   }
 
   private void submit(SubscriptionCommand command) throws InterruptedException, ExecutionException {

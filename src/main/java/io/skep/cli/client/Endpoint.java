@@ -19,7 +19,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A daemon's address, and how to connect to it: by unix socket, TCP, TLS or an SSH tunnel. */
+/** The address of a Skep daemon or Docker Engine, reached by unix socket, TCP, TLS or SSH. */
 public final class Endpoint {
   static final String DEFAULT_SOCKET = "/run/skep/skep.sock";
 
@@ -65,11 +65,7 @@ public final class Endpoint {
     return new Endpoint(address, "", tlsOf(environment), SshTunnel.Fallbacks.NONE, "", environment);
   }
 
-  /**
-   * Returns the Skep daemon of a Docker context, with that context's certificates.
-   *
-   * @param allowFailover whether the context's other hosts may be tried if its first is unreachable
-   */
+  /** Returns a Docker context's Skep daemon. Failover tries the context's other hosts too. */
   static Endpoint ofContext(String name, boolean allowFailover, Map<String, String> environment) {
     DockerConfig.Context context = DockerConfig.of(environment).context(name);
     Tls tls = new Tls(context.certificates(), context.skipsVerification());
@@ -169,7 +165,6 @@ public final class Endpoint {
     }
   }
 
-  /** Opens the SSH tunnel, if there is one. */
   void open() {
     try {
       if (tunnel != null) {
@@ -228,10 +223,7 @@ public final class Endpoint {
     return variables;
   }
 
-  /**
-   * Like {@link #childEnvironment}, but names a local socket that this process relays to the
-   * daemon.
-   */
+  /** Like {@link #childEnvironment}, but names a local socket that relays to the daemon. */
   Map<String, String> childEnvironmentVia(Path relay) {
     return at(relay.toString(), environment).childEnvironment();
   }

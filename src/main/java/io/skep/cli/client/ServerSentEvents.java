@@ -19,11 +19,7 @@ public final class ServerSentEvents {
 
   private ServerSentEvents() {}
 
-  /**
-   * Passes id and data of each event to the consumer until the stream ends.
-   *
-   * @return the last id, which may come without data; empty if there was none
-   */
+  /** Passes each event's id and data to the consumer. Returns the last id seen, or "". */
   public static String read(InputStream stream, BiConsumer<String, String> consumer)
       throws IOException {
     BufferedReader lines =

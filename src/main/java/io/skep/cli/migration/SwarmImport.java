@@ -79,7 +79,7 @@ record SwarmImport(
                 : step.note());
   }
 
-  /** Asks the nodes who has these volumes and paths. On failure, the affected tasks wait. */
+  /** Asks the nodes which has these volumes and paths. On failure, the affected tasks wait. */
   private FoundData findData(List<String> sources) {
     if (sources.isEmpty()) {
       return FoundData.EMPTY;

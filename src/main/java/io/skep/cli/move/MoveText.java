@@ -38,11 +38,12 @@ final class MoveText {
                 + ", "
                 + Sizes.text(volume.path("bytes").asLong()));
       }
-      for (JsonNode volume : part.path("replaces")) {
+      for (JsonNode volume : part.path("replaces")) { // volumes that the target already has
         printLine(
             "  warning: %s has other data in its volume %s, from an earlier stay of the slot; they are set aside"
                 .formatted(part.at("/to/name").asText(), volume.asText()));
       }
+      // The host paths of bind mounts.
       part.path("paths").forEach(path -> printLine("  " + path.asText() + " is not copied"));
     }
   }
@@ -50,7 +51,7 @@ final class MoveText {
   /** Prints a line for each part that has progressed since the last call. */
   void printChanges(JsonNode move) {
     JsonNode parts = move.path("parts");
-    for (int i = 0; i <= move.path("part").asInt(); i++) {
+    for (int i = 0; i <= move.path("part").asInt(); i++) { // up to the current part
       JsonNode part = parts.path(i);
       if (part.path("moved").asBoolean()) {
         printOnce(
@@ -84,7 +85,7 @@ final class MoveText {
         printOnce("part " + i, "step " + furthest, shortSlots(part) + ": " + state(move));
       }
     }
-    String waitsFor = move.path("waitsFor").asText();
+    String waitsFor = move.path("waitsFor").asText(); // such as "db.1 stops"
     if (!waitsFor.isEmpty()
         && !waitsFor.endsWith(" stops")
         && move.path("problem").asText().isEmpty()) {

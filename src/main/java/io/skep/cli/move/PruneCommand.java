@@ -70,10 +70,12 @@ final class PruneCommand implements Runnable {
     }
   }
 
+  /** "kept" is the reason why the copy is not removed; empty if it is removed. */
   private static boolean isKept(JsonNode copy) {
     return !copy.path("kept").asText().isEmpty();
   }
 
+  /** Whether the copy's node or files are gone, so that only its record is removed. */
   private static boolean isUnreachable(JsonNode copy) {
     return copy.at("/node/state").asText().equals("removed")
         || !copy.path("state").asText().matches("filled|empty|unknown");

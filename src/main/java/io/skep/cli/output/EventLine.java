@@ -8,7 +8,7 @@ public final class EventLine {
 
   /** Returns {@code INDEX TIME PRINCIPAL OBJECT CHANGE}. */
   public static String of(JsonNode event) {
-    JsonNode summary = event.path("told");
+    JsonNode summary = event.path("told"); // the event in words, for people
     return String.format(
             "%7s  %s  %s  %s  %s",
             event.path("index").asText(),

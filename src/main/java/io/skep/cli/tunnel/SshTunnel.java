@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local unix socket that is proxied to a daemon on another host. As with the Docker CLI, each
- * connection runs {@code docker system dial-stdio} there over SSH.
+ * A local unix socket that is proxied to a Skep daemon or Docker Engine on another host. As with
+ * the Docker CLI, each connection runs {@code docker system dial-stdio} there over SSH.
  */
 public final class SshTunnel implements AutoCloseable {
   /** Keeps under the SSH rate limit of ufw, which blocks the sixth connection in 30 seconds. */
@@ -31,7 +31,7 @@ public final class SshTunnel implements AutoCloseable {
   private static final Duration FAILOVER_CONNECT_TIMEOUT = Duration.ofSeconds(6);
 
   private final Path tempDir;
-  private final List<SshRoute> routes = new ArrayList<>();
+  private final List<SshRoute> routes = new ArrayList<>(); // one for each host
   private final Fallbacks fallbacks;
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
   private volatile SshRoute route;

@@ -40,9 +40,7 @@ final class NodeDisconnector {
     removed.all().forEach(gossip::forget);
   }
 
-  /**
-   * Handles new events. Must receive every event after the view passed to {@link #banRemovedNodes}.
-   */
+  /** Must get every event after the state that was passed to {@link #banRemovedNodes}. */
   void onEvents(List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       switch (event.recorded().event()) {
@@ -59,7 +57,7 @@ final class NodeDisconnector {
     }
   }
 
-  /** Handles a jump to an archived state; the skipped events may have affected any node. */
+  /** Handles a snapshot that replaces archived events, which may have affected any node. */
   private void jumpTo(SwarmView view) {
     banRemovedNodes(view.removedNodes());
     view.removedNodes().all().forEach(this::disconnect);

@@ -23,7 +23,7 @@ final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-  /** Only daemon events, which are rare: the stream is read only to notice when it ends. */
+  /** Only dockerd's own events, which are rare: the stream is read only to notice its end. */
   private static final String EVENTS_PATH = "/events?filters=%7B%22type%22:%5B%22daemon%22%5D%7D";
 
   /** A job that is retried from the start if it fails. */
@@ -86,7 +86,6 @@ final class LocalEngine implements AutoCloseable {
     }
   }
 
-  /** Lists all containers, running or not. */
   JsonNode containers() throws IOException, ExecutionException, InterruptedException {
     return get("/containers/json?all=1");
   }

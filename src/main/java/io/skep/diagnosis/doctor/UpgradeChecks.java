@@ -24,7 +24,7 @@ final class UpgradeChecks {
 
   private UpgradeChecks() {}
 
-  /** Warns of ambiguous schedules always, of other changes until the upgrade is finished. */
+  /** Warns of ambiguous schedules always, and of other changes until 0.3.0's features are on. */
   static List<Check> of(SwarmView view) {
     Stream<Check> schedules =
         services(view).flatMap(service -> ambiguousSchedule(service).stream());
@@ -68,7 +68,7 @@ final class UpgradeChecks {
                 names(
                     view,
                     service ->
-                        !view.shared().homes().of(service.name()).isEmpty()
+                        !view.shared().homes().of(service.name()).isEmpty() // has local volumes
                             && DataPolicy.of(service.spec()).equals(DataPolicy.DEFAULT)),
                 "tasks of %s wait five minutes for the node with their volumes, unless they have the label "
                     + DataPolicy.LABEL

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 final class ContainerTrace {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
-  private final KnownNetworks known;
-  private final AgentQuestions agents;
+  private final KnownNetworks known; // the managers' network state
+  private final AgentQuestions agents; // sends queries to nodes
   private final NetworkCheck check;
   private final Trace trace;
   private final TaskEndpoint client;
@@ -176,7 +176,7 @@ final class ContainerTrace {
       trace.fail(node, "the kernel's settings cannot be read: " + reason);
       return Optional.empty();
     }
-    if (!routes.runs()) {
+    if (!routes.runs()) { // no running container has the address
       trace.fail(node, "no running container has " + pending.question().container());
       return Optional.empty();
     }
@@ -206,7 +206,7 @@ final class ContainerTrace {
     if (targetNode.equals(node)) {
       return awaitRoutes(answer).isPresent() && trace.pass(node.name(), title + " runs here too");
     }
-    String nextHop = routes.nodes().getOrDefault(address, "no node");
+    String nextHop = routes.nodes().getOrDefault(address, "no node"); // by container address
     String device = "vx" + network.vxlan();
     // Encrypted packets go to an address inside the tunnel, not to the node's address.
     boolean isRight =

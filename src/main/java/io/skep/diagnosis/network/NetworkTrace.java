@@ -17,8 +17,8 @@ import java.util.Optional;
  * settings of the nodes on its path.
  */
 final class NetworkTrace {
-  private final KnownNetworks known;
-  private final AgentQuestions agents;
+  private final KnownNetworks known; // the managers' network state
+  private final AgentQuestions agents; // sends queries to nodes
   private final NetworkCheck check;
   private final Trace trace = new Trace();
 

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The health verdict and task counts of a service, as shown by the command line, the metrics and
- * the dashboard.
+ * The health verdict and task counts of a service, for the CLI, the metrics and the dashboard.
  *
  * @param running how many slots have a running task
  * @param desired how many should; for a job, how many tasks should complete
@@ -18,7 +17,7 @@ import java.util.Optional;
  */
 public record ServiceHealth(
     HealthVerdict verdict, long running, long desired, long completed, Instant until) {
-  /** Evaluates a service, which must be in the view. */
+  /** Evaluates an existing service by its tasks and by the faults of its local volumes. */
   public static ServiceHealth of(SwarmView view, ServiceId id, Instant now) {
     ServiceHealth tasks = ofTasks(view, id, now);
     List<DataFault> faults = DataFault.of(view, view.service(id).orElseThrow().value().name());
@@ -43,7 +42,7 @@ public record ServiceHealth(
         verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.until());
   }
 
-  /** Evaluates a service by its tasks alone, ignoring faults of its volume data. */
+  /** Evaluates a service by its tasks alone. */
   public static ServiceHealth ofTasks(SwarmView view, ServiceId id, Instant now) {
     return new ServiceEvaluator(view, id, now).evaluate();
   }

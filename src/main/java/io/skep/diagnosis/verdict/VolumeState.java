@@ -9,7 +9,7 @@ public enum VolumeState {
   CREATING,
   UNUSED,
   ATTACHED,
-  /** Its driver is not called, because the swarm was restored. */
+  /** Calls to its driver are blocked, because the swarm was restored from a backup. */
   SUSPENDED,
   /** Waiting for its driver to destroy the data. */
   DELETING,
@@ -17,7 +17,7 @@ public enum VolumeState {
   REMOVED;
 
   public static VolumeState of(Volume volume) {
-    if (!volume.listed()) {
+    if (!volume.listed()) { // no longer shown by Docker's API
       return REMOVED;
     }
     if (volume.suspended()) {

@@ -5,7 +5,6 @@ import io.skep.model.Rejection;
 /** Reasons why a command to a network is refused. */
 public sealed interface NetworkRejection extends Rejection {
 
-  /** The swarm already has an ingress network. */
   record IngressPresent(String id) implements NetworkRejection {
     @Override
     public Code code() {
@@ -56,7 +55,6 @@ public sealed interface NetworkRejection extends Rejection {
     }
   }
 
-  /** Only tasks of services may be in the network. */
   record NotAttachable(String network) implements NetworkRejection {
     @Override
     public Code code() {

@@ -5,7 +5,6 @@ import io.skep.model.Rejection;
 /** Reasons why a command to a node is refused. */
 public sealed interface NodeRejection extends Rejection {
 
-  /** The last manager cannot be demoted. */
   record LastManager() implements NodeRejection {
     @Override
     public Code code() {
@@ -18,7 +17,6 @@ public sealed interface NodeRejection extends Rejection {
     }
   }
 
-  /** The swarm would lose its quorum if this manager were demoted. */
   record QuorumLoss() implements NodeRejection {
     @Override
     public Code code() {
@@ -31,7 +29,6 @@ public sealed interface NodeRejection extends Rejection {
     }
   }
 
-  /** A manager must be demoted before it can be removed. */
   record IsManager(String id) implements NodeRejection {
     @Override
     public Code code() {
@@ -63,7 +60,6 @@ public sealed interface NodeRejection extends Rejection {
     }
   }
 
-  /** The node is not down, so it cannot be removed. */
   record NotDown(String id) implements NodeRejection {
     @Override
     public Code code() {

@@ -43,7 +43,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** The service has never had this revision. */
   record NoSuchRevision(String id, long revision, long newest) implements ServiceRejection {
     @Override
     public Code code() {
@@ -56,7 +55,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** The service is already at the revision that the rollback targets. */
   record AlreadyAtRevision(String id, long revision) implements ServiceRejection {
     @Override
     public Code code() {
@@ -94,11 +92,7 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /**
-   * Secrets or configs that the spec refers to do not exist.
-   *
-   * @param kind secret or config
-   */
+  /** Secrets or configs, as {@code kind} says, that the spec refers to do not exist. */
   record ReferencesNotFound(EntityKind kind, List<String> names) implements ServiceRejection {
     public ReferencesNotFound {
       names = List.copyOf(names);
@@ -116,12 +110,7 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /**
-   * Another service uses the published port.
-   *
-   * @param service the name of the other service
-   * @param ingress whether it publishes the port in the routing mesh
-   */
+  /** Another service publishes the port, in the routing mesh if {@code ingress}. */
   record PortTaken(long port, String service, String id, boolean ingress)
       implements ServiceRejection {
     @Override
@@ -136,7 +125,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** A service of another stack already uses the domain. */
   record DomainTaken(String domain, String service) implements ServiceRejection {
     @Override
     public Code code() {
@@ -150,7 +138,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** All ports that the swarm can assign are in use. */
   record NoPortLeft() implements ServiceRejection {
     @Override
     public Code code() {
@@ -163,7 +150,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** The service publishes ports in the routing mesh, but the swarm has no ingress network. */
   record NoIngressNetwork() implements ServiceRejection {
     @Override
     public Code code() {
@@ -176,7 +162,6 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** A service cannot join the ingress network explicitly. */
   record JoinsIngress(String network) implements ServiceRejection {
     @Override
     public Code code() {

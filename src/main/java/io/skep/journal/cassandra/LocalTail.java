@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy, on this manager's disk, of the newest rows committed to Cassandra. After a restart it
- * shows how long the log must be, and a repair restores lost rows from it.
+ * A copy, on this manager's disk, of the newest rows of the event log in Cassandra. After a restart
+ * it shows how long the log must be, and a repair restores lost rows from it.
  *
  * <p>A write never waits for the disk: rows are synced in the background, about once a second. If
  * the disk fails, the journal continues without the copy. Used by the journal's thread.

@@ -8,9 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * One kind of long-running work that the leader directs on nodes, such as moving volumes. It
- * consists of jobs that are derived from the view, so that a new leader resumes them.
- *
- * @param <K> the key that identifies a job
+ * consists of jobs, identified by keys of type {@code K}. They are derived from the view (the
+ * swarm's replicated state), so that a new leader resumes them.
  */
 public interface NodeWork<K> {
   /** Returns the feature that a node must support to receive this work's requests. */

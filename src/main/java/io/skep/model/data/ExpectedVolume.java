@@ -23,7 +23,7 @@ public record ExpectedVolume(
   /** The maximum number of volumes that the leader sends to a node. */
   public static final int MAX_PER_NODE = 2_000;
 
-  /** A service's name, and the program that its spec runs. */
+  /** A service's name, and the program (what its containers execute) of its spec. */
   public record Service(String name, Program program) {}
 
   /** Who may run the same program on a volume concurrently. The names are sent on the wire. */
@@ -58,7 +58,8 @@ public record ExpectedVolume(
 
   /**
    * Returns the volume's new state, given what the node found on disk. Any volume with files is
-   * accepted, because people restore data by filling a new volume of the old name.
+   * accepted, because people restore data by filling a new volume of the old name. The state {@code
+   * GIVEN_UP} means that the data was lost and tasks may start without it.
    *
    * @param moved whether a volume of this name was moved away from the host
    * @param inUse whether a running task uses the volume

@@ -79,6 +79,7 @@ public record VolumeRecord(
 
     /** Whether the ID belongs to a previous volume that has been, or may have been, replaced. */
     public boolean isPreviousId(String other) {
+      // GIVEN_UP: the data was lost, and tasks may start without it.
       boolean isInvalidated = id.isEmpty() && state != CopyState.GIVEN_UP;
       return !other.isEmpty() && formerIds.indexOf(other) >= (isInvalidated ? 1 : 0);
     }

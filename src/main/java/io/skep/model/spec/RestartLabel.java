@@ -27,7 +27,7 @@ public final class RestartLabel {
 
   /**
    * Copies the label and counter from the current spec if its last forced update was a restart,
-   * because stack files do not record restarts, and an undo cannot revert one.
+   * because stack files do not record restarts, and undoing a deployment cannot revert one.
    */
   public static ServiceSpec carryOverRestart(ServiceSpec spec, ServiceSpec current) {
     TaskSpec task = spec.taskTemplate();
@@ -41,9 +41,9 @@ public final class RestartLabel {
   }
 
   /**
-   * Returns the next spec, without the label if it changes the task template beyond a restart, so
-   * that its tasks pull again. A service that does not always pull keeps the label, which it needs
-   * to find its image.
+   * Returns {@code next}, without the label if it changes the task template beyond a restart, so
+   * that its tasks pull their image again. A service whose pull policy is not "always" keeps the
+   * label, which it needs to find its image.
    */
   public static ServiceSpec dropIfOutdated(ServiceSpec current, ServiceSpec next) {
     TaskSpec currentTask = current.taskTemplate();

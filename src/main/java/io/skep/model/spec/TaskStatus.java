@@ -62,21 +62,20 @@ public record TaskStatus(
   public static final String UNHEALTHY = "dockerexec: unhealthy container";
 
   /**
-   * The error of a task in state running whose container's process is gone, while no engine or
-   * daemon can report how it exited. It gets no connections, and does not count as running.
+   * The error of a task in state running whose container's process is gone, while neither Docker
+   * nor Skep can report how it exited. It gets no connections, and does not count as running.
    */
   public static final String CONTAINER_ENDED =
       "its container has ended; waiting for the node's engine and daemon to report how";
 
-  /** The error of a {@link ComposeService} task that is unhealthy, but keeps running. */
+  /** The error of an unhealthy task of a service from a Compose file, which keeps running. */
   public static final String HEALTH_CHECK_FAILS = "its health check fails";
 
-  /** The error of a {@link ComposeService} task that a user stopped, and that stays stopped. */
+  /** The error of a task of such a service that a user stopped, and that stays stopped. */
   public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
 
   /**
-   * Starts the message's final remark, in parentheses, if a {@link ComposeService} task could not
-   * be restarted in its previous container.
+   * Starts the message's final remark, in parentheses, if such a task's container was not reused.
    */
   public static final String NEW_CONTAINER = "in a new container, as ";
 
@@ -118,7 +117,6 @@ public record TaskStatus(
         : message.substring(message.indexOf(NEW_CONTAINER), message.length() - 1);
   }
 
-  /** Returns the same state at another time, with another error or none. */
   public TaskStatus withError(Instant time, @Nullable String error) {
     return new TaskStatus(time, state, message, error, containerStatus, portStatus, ending);
   }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Decides from its tasks whether a job has completed. */
+/** Decides from its tasks whether a job service has completed. */
 public final class JobOutcome {
   private JobOutcome() {}
 

@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes each node over UDP about twice a second, or round robin if there are too many nodes. Keeps
- * its sockets open only while there are nodes to probe.
+ * Asks nodes over UDP whether their tasks are alive: each about twice a second, or round robin if
+ * there are too many. Keeps its sockets open only while there are nodes to probe.
  */
 public final class UdpTaskProber implements TaskProber {
   private static final Logger LOG = LoggerFactory.getLogger(UdpTaskProber.class);
 
-  /** A poll starts on no further node once it has sent this many datagrams. */
+  /** Once a poll has sent this many datagrams, it probes no further node. */
   static final int MAX_SENT_PER_POLL = 64;
 
   private static final int MAX_READ_PER_POLL = 1024;

@@ -11,16 +11,13 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Determines which Raft members are reachable, from the time of their last response to Ratis.
- *
- * @param self this member's id
- * @param timeoutMillis the time without a response after which a member counts as unreachable
+ * Determines which Raft members are reachable: those that have responded to Ratis within {@code
+ * timeoutMillis}. {@code self} is this member's id.
  */
 public record PeerActivity(String self, long timeoutMillis) {
   /** A member is responsive if it has responded within a quarter of the timeout. */
   private static final int RESPONSIVE_DIVISOR = 4;
 
-  /** All members, including this one. */
   public List<Manager> members(ManagerGroup group) throws IOException {
     var leader = group.info().getLeaderId();
     var silenceMillis = millisSinceResponse(group);
@@ -68,7 +65,6 @@ public record PeerActivity(String self, long timeoutMillis) {
     return elapsedMillis <= timeoutMillis ? Reachability.REACHABLE : Reachability.UNREACHABLE;
   }
 
-  /** For each member, the milliseconds since its last response. */
   private static Map<String, Long> millisSinceResponse(ManagerGroup group) throws IOException {
     var role = group.info().getRoleInfoProto();
     var silenceMillis = new HashMap<String, Long>();

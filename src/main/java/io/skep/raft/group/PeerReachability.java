@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerReachability {
   private final Map<String, Long> reachableSince = new ConcurrentHashMap<>();
 
-  /** Records which members are reachable at the given {@link System#nanoTime}. */
   void update(List<Manager> members, long nowNanos) {
     var reachable =
         members.stream().filter(PeerReachability::isReachable).map(Manager::id).toList();

@@ -34,10 +34,8 @@ public final class ForcedConfiguration {
   private ForcedConfiguration() {}
 
   /**
-   * Raises the term and appends the configuration entry.
-   *
-   * @param currentDir Ratis's directory with the log and the metadata files
-   * @param checkpoint the index up to which the log may have been purged, -1 for none
+   * Raises the term and appends the configuration entry to the log in Ratis's {@code currentDir}.
+   * The log may have been purged up to the index {@code checkpoint}, which is -1 for none.
    */
   public static void write(
       RaftPeer self, Path currentDir, LogInspection.Extent log, long checkpoint)
@@ -47,7 +45,7 @@ public final class ForcedConfiguration {
     boolean endsBeforeCheckpoint = log.next() <= checkpoint;
     long index = Math.max(log.next(), checkpoint + 1);
     if (endsBeforeCheckpoint) {
-      // The log ends before the checkpoint, so the checkpoint includes all of its entries.
+      // The checkpoint includes all entries of such a log.
       LogInspection.removeAll(currentDir);
     }
     var entry =

@@ -106,7 +106,7 @@ public record ContainerInterfaces(
 
   /** Idempotent. Only logs errors, as the container may have ended or have its own routes. */
   public void apply(long pid) {
-    Repairs steps = new Repairs();
+    Repairs steps = new Repairs(); // collects errors, so that all steps are tried
     try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_ROUTE)) {
       Links devices = Links.read(kernel);
       for (String address : overlayMtus.keySet()) {
@@ -141,8 +141,8 @@ public record ContainerInterfaces(
   private void configureOverlay(Netlink kernel, long pid, Link device, String address)
       throws IOException {
     if (!device.mac().equals(OverlayNames.mac(address))) {
-      // Engine 28 picks a random MAC unless one was given when the container was created. Peers may
-      // have learned that MAC, so the kernel is told to announce the change.
+      // Docker Engine 28 picks a random MAC unless one was given when the container was created.
+      // Peers may have learned that MAC, so the kernel is told to announce the change.
       Repairs announce = new Repairs(); // Ignores errors, as on a host without IPv6.
       for (String setting :
           List.of(

@@ -26,10 +26,12 @@ import java.util.function.Predicate;
 /**
  * The network settings that this node's kernel should have.
  *
+ * @param tunnel the WireGuard tunnel for encrypted networks
  * @param tables the nftables tables, on the host and in containers
  * @param interfaces the settings to apply once in each container, by PID
  * @param mesh whether the node takes part in the routing mesh
  * @param dnsAddresses the host's addresses at which containers send DNS queries
+ * @param gateways the networks whose gateway is in a namespace of its own, not on the host
  * @param bridgedPids the PIDs of the containers in a bridge of the routing mesh
  * @param addresses the addresses of the node's running and starting containers, by network ID
  */

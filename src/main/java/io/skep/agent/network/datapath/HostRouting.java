@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Maintains this node's policy routing rules and their tables. The main table gets no route, so the
  * host reaches what it reached before, and a VPN's default route catches no swarm packets.
  *
- * <p>One table routes to the other nodes' mesh and tunnel addresses. In addition, each node has a
- * packet mark, a rule and a one-route table, which return replies to the node that forwarded the
- * connection.
+ * <p>One table routes to the other nodes' addresses in the routing mesh and the WireGuard tunnel.
+ * In addition, each node has a packet mark, a rule and a one-route table, which return replies to
+ * the node that forwarded the connection.
  *
  * <p>The kernel tries the rules in order for every forwarded packet. So the rules for nodes from
  * number 64 on are placed in groups after the system's rules, and one rule jumps to each group.
@@ -45,7 +45,7 @@ public final class HostRouting {
   private static final String LEGACY_NFT_TABLE = "netdev skep";
 
   private final Netlink kernel;
-  private final Repairs repairs;
+  private final Repairs repairs; // applies changes, and collects their errors
   private final List<TableEntry> existing = new ArrayList<>();
   private final Set<TableEntry> desired = new LinkedHashSet<>();
   private final List<NetlinkRequest> legacyAddressDeletions = new ArrayList<>();
@@ -122,7 +122,7 @@ public final class HostRouting {
           RoutingRule.forDestination(
               priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.BLOCK, TABLE_BASE));
       // Packets from other nodes, and reverse-path checks for replies, carry the mark too, but must
-      // use the main table.
+      // use the main table. A mask of -N, with N a power of two, matches N marks.
       desired.add(
           RoutingRule.forMark(
                   ipv6,

@@ -19,7 +19,6 @@ public record RulesSnapshot(Map<String, String> sections) {
 
   private static final String SECTION_PREFIX = "=== ";
 
-  /** An iptables listing, and the command that prints it. */
   enum Section {
     FILTER("iptables -w -S"),
     FORWARD6("ip6tables -w -S DOCKER-USER");
@@ -65,7 +64,7 @@ public record RulesSnapshot(Map<String, String> sections) {
     }
   }
 
-  /** Returns the script whose output {@link #parse} reads. */
+  /** Returns the shell script whose output {@link #parse} reads. */
   static String script(Collection<Section> listings, Collection<TableRef> tables) {
     StringBuilder script = new StringBuilder();
     for (Section each : listings) {
@@ -91,7 +90,7 @@ public record RulesSnapshot(Map<String, String> sections) {
     return sections.getOrDefault(section.name(), "");
   }
 
-  /** Returns the iptables lines that declare a chain and its rules. */
+  /** Returns the lines "-N NAME", "-P NAME ..." and "-A NAME ..." of an iptables chain. */
   List<String> chain(Section section, String name) {
     return text(section).lines().filter(line -> (line + " ").startsWith(name + " ", 3)).toList();
   }

@@ -49,7 +49,7 @@ record Firewall(Kind kind, String source, String rules) {
   private static final Pattern IPSET_BAN =
       Pattern.compile("-A .*-m set --match-set .* -j (DROP|REJECT)\\b.*");
 
-  /** The tool that manages the rules, which determines the syntax of changes. */
+  /** The tool that manages the rules, which determines the syntax of suggested changes. */
   enum Kind {
     NFTABLES,
     IPTABLES,
@@ -120,12 +120,10 @@ record Firewall(Kind kind, String source, String rules) {
     return new Firewall(kind, program, rules.toString());
   }
 
-  /** Whether this is an nftables table rather than a set of iptables rules. */
   boolean isTable() {
     return source.contains(" ");
   }
 
-  /** The name to show to users. */
   String displayName() {
     return switch (kind) {
       case NFTABLES -> "the nftables table " + source;
@@ -139,7 +137,7 @@ record Firewall(Kind kind, String source, String rules) {
     return Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b").matcher(rules).find();
   }
 
-  /** Whether it queues packets to a user-space program, which a copy of the rules won't have. */
+  /** Whether it queues packets to a user-space program, whose verdicts cannot be simulated. */
   boolean usesNfqueue() {
     return Pattern.compile("(?m)-j (NF)?QUEUE\\b|\\squeue( (to|num|flags|bypass)\\b|$)")
         .matcher(rules)

@@ -30,7 +30,7 @@ record LostPackets(List<NodeCondition> found, Set<String> silent, long atNanos) 
 
   private static final int MAX_NODES_IN_MESSAGE = 10;
 
-  /** Adds new results. A node is blocked only if it fails twice, as it may just have stalled. */
+  /** Adds new results. A node counts as blocked only if it fails twice, as it may have stalled. */
   LostPackets next(
       OpenPaths probes,
       Map<String, Path> paths,
@@ -47,6 +47,7 @@ record LostPackets(List<NodeCondition> found, Set<String> silent, long atNanos) 
         if (isValid(nowNanos) && silent.contains(node.id())) {
           blocked.add(node);
         }
+        // The size of the largest packet that arrived.
       } else if (path != null && path.largest() > 0 && path.largest() < probes.mtu()) {
         lowMtu.add(node);
         minPathMtu = Math.min(minPathMtu, path.largest());

@@ -25,7 +25,7 @@ final class RemovedContainers {
     this.selfId = selfId;
   }
 
-  /** Returns this node's plain containers that have an address in the managers' state. */
+  /** Returns this node's plain containers that have an address according to the managers. */
   List<TaskEndpoint> known(NetworkState state) {
     return state.tasks().values().stream()
         .filter(task -> task.service().isEmpty() && task.node().equals(selfId))

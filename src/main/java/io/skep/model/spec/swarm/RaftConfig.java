@@ -4,7 +4,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of Raft; ticks in seconds. */
+/** The Raft settings in Docker's swarm spec. A tick is one second. */
 @DockerJson
 public record RaftConfig(
     @OmitZero long snapshotInterval,

@@ -67,7 +67,7 @@ final class ServiceConversion {
               task == null || task.pluginSpec() == null
                   ? SpecFault.malformed(MISMATCHED)
                   : new SpecFault(
-                      false,
+                      false, // reported by the engine, not by a manager
                       io.skep.model.Rejection.Code.UNIMPLEMENTED,
                       "services of engine plugins are not supported by Skep"));
       default -> Optional.of(SpecFault.malformed("unsupported runtime"));
@@ -196,7 +196,7 @@ final class ServiceConversion {
     return mode == null ? 0 : 1;
   }
 
-  /** Whether the text is not a known value. An empty text means the default and is accepted. */
+  /** An empty text means the default, and is accepted. */
   private static boolean isUnknown(String text, Set<String> known) {
     return !text.isEmpty() && !known.contains(text);
   }

@@ -76,6 +76,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings fin
     if (adopted.isEmpty()) {
       return step;
     }
+    // The label DataHosts.LABEL tells the scheduler which host has each slot's volumes.
     ServiceSpec next = withAdopted(step, spec, adopted);
     return step.withSpec(
         spec.isGlobal()

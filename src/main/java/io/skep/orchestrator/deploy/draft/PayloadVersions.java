@@ -48,14 +48,14 @@ final class PayloadVersions {
   private static final Pattern VERSIONED_NAME = Pattern.compile(".*\\.v([0-9]{1,9})");
 
   final List<PayloadStep> steps = new ArrayList<>();
-  final List<SharedObject> compared = new ArrayList<>();
-  final List<SharedObject> outdated = new ArrayList<>();
+  final List<SharedObject> compared = new ArrayList<>(); // existing ones whose content was read
+  final List<SharedObject> outdated = new ArrayList<>(); // unused versions to prune
 
   private final Map<ObjectName, SharedObject> chosen = new HashMap<>();
   private final Set<String> takenNames = new HashSet<>();
   private final SwarmView view;
   private final String stack;
-  private final SecretBox box;
+  private final SecretBox box; // encrypts ("seals") and decrypts payloads
   private final Supplier<String> ids;
 
   private record Version(SharedObject object, SealedPayload stored) {}
