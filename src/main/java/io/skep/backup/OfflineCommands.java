@@ -37,13 +37,7 @@ final class OfflineCommands {
     return events;
   }
 
-  /**
-   * Executes a command.
-   *
-   * @param state the entity's state, null if the entity does not exist yet
-   * @return the entity's next state
-   * @throws IllegalStateException if the command is rejected
-   */
+  /** Returns the entity's next state; null means no entity. Throws if the command is refused. */
   <C, E, S> @Nullable S execute(
       String persistenceId, Decider<C, E, S> decider, @Nullable S state, C command) {
     return switch (decider.decide(state, command)) {
@@ -69,7 +63,7 @@ final class OfflineCommands {
             meta.time().toEpochMilli(),
             persistenceId,
             number,
-            "restore",
+            "restore", // the ID of the writer
             SERIALIZER.identifier(),
             SERIALIZER.manifest(recorded),
             SERIALIZER.toBinary(recorded),

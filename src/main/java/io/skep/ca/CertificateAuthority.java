@@ -60,20 +60,12 @@ public final class CertificateAuthority {
     this.random = random;
   }
 
-  /**
-   * Creates an authority with this root.
-   *
-   * @throws PkiException if certificate and key do not match, or the certificate is not a CA's
-   */
+  /** Throws {@link PkiException} unless the certificate is a CA's and the key matches it. */
   public static CertificateAuthority of(String certificatePem, String keyPem) {
     return of(certificatePem, keyPem, "");
   }
 
-  /**
-   * Creates an authority that appends intermediates to each certificate it signs.
-   *
-   * @param intermediates PEM, appended to each certificate; may be empty
-   */
+  /** Also takes intermediates (PEM, may be empty) to append to each signed certificate. */
   public static CertificateAuthority of(
       String certificatePem, String keyPem, String intermediates) {
     X509Certificate certificate = Pem.firstCertificate(certificatePem);
@@ -117,12 +109,7 @@ public final class CertificateAuthority {
         + intermediates;
   }
 
-  /**
-   * Issues a certificate for an API server, or for an API client, which cannot act as a server.
-   *
-   * @param hosts the names and addresses of a server; empty for a client
-   * @throws PkiException as {@link #sign} does
-   */
+  /** Like {@link #sign}, for an API server with these hosts; without hosts, for a client only. */
   public String signForApi(
       String requestPem, String name, Collection<String> hosts, Instant now, Instant end) {
     GeneralName[] names =

@@ -9,8 +9,8 @@ import java.util.Optional;
  * The current state of a stack in the swarm, which decides how its Compose files are read.
  *
  * @param services the specs by full service name; empty for a new stack
- * @param formats the {@link FileFormat#id} of each retained deployment that was not rolled back,
- *     newest first; an empty string for a deployment made by Skep 0.3.0
+ * @param formats how the files of each retained deployment that was not rolled back were read
+ *     ({@link FileFormat#id}), newest first; an empty string for a deployment made by Skep 0.3.0
  */
 public record DeployedStack(
     Map<String, ServiceSpec> services, List<String> formats, SwarmFacts swarm) {
@@ -30,7 +30,7 @@ public record DeployedStack(
         .anyMatch(spec -> spec.label(FileFormat.LABEL).orElse("").equals("compose"));
   }
 
-  /** The newest format other than Compose, which is the only one that labels its services. */
+  /** The newest format other than Compose. Only Compose is also recorded in a service label. */
   Optional<String> lastNonComposeFormat() {
     return formats.stream().filter(word -> !word.equals(FileFormat.COMPOSE.id())).findFirst();
   }

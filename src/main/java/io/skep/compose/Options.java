@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Collects the Compose keys of one service for which a Swarm spec has no field, such as privileged.
- * They become container labels, which the agent applies.
+ * They become container labels, which the agent applies. A "harmless" warning concerns a value that
+ * does not change behaviour; {@code refuse} reports an error with the expected values.
  */
 final class Options {
   private static final Pattern EXPOSED =

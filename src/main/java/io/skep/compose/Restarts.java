@@ -17,6 +17,7 @@ final class Restarts {
     Value policy = service.get("deploy").get("restart_policy");
     Value restart = service.get("restart");
     if (policy.isSet()) {
+      // harmless: the service behaves the same
       restart.ignoreHarmless("deploy.restart_policy takes precedence");
       return new RestartPolicy(
           policy.get("condition").oneOf("none", "on-failure", "any"),
@@ -40,6 +41,7 @@ final class Restarts {
       case String text when text.matches("on-failure:\\d{1,9}") ->
           new RestartPolicy("on-failure", null, Long.valueOf(text.split(":", 2)[1]), null);
       default -> {
+        // Reports an error; the argument lists the expected values.
         restart.refuse("no, always, unless-stopped, on-failure or on-failure:COUNT");
         yield null;
       }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Probes a host with a TCP connection to the gossip port. A refused connection also counts as an
  * answer, because the host's kernel sent it. A dead host, or a firewall that drops packets, gives
- * no answer. A running daemon closes the connection; a frozen daemon leaves it open.
+ * no answer. A running Skep daemon closes the connection; a frozen one leaves it open.
  */
 final class TcpHostProbe implements HostProbe {
   private static final int GOSSIP_PORT = 7946;

@@ -33,9 +33,7 @@ public final class AesGcmCipher implements PayloadCipher {
   /** A pool, not a thread local: each request has a new thread, and key expansion is costly. */
   private final Queue<Cipher> idleCiphers = new ArrayBlockingQueue<>(16);
 
-  /**
-   * @param key 32 bytes, which are copied
-   */
+  /** Copies the key, which must have 32 bytes. */
   public AesGcmCipher(byte[] key) {
     this.key = new SecretKeySpec(key, "AES");
     new SecureRandom().nextBytes(noncePrefix);

@@ -47,8 +47,8 @@ final class GossipSystem {
   }
 
   /**
-   * Pekko's defaults, overridden by gossip.conf. Only the serializers for gossip are registered, so
-   * that messages of any other kind cannot be deserialized, whoever sends them.
+   * Pekko's defaults, overridden by skep-gossip.conf. Only the serializers for gossip are
+   * registered, so that messages of any other kind cannot be deserialized, whoever sends them.
    */
   static Config config(
       GossipAddress bind, GossipAddress advertise, NodeId self, GossipSettings settings) {

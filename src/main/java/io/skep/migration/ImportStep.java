@@ -9,10 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The planned action for one object when a Docker Swarm is imported into Skep (the target).
- *
- * @param note an explanation for users; may be empty
- * @param work the change to make; null if there is none
+ * The planned action for one object when a Docker Swarm is imported into Skep (the target), with a
+ * note for users, which may be empty, and the change to make, if there is one.
  */
 public record ImportStep(
     Action action, EntityKind kind, String name, String note, @Nullable Work work) {

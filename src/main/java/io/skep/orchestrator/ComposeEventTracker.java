@@ -29,7 +29,7 @@ public final class ComposeEventTracker {
   /** A container's start or exit, with Docker's event attributes: labels, name and exit code. */
   public record Change(String container, boolean isStart, Map<String, String> attributes) {}
 
-  /** The task that started last in a slot, and whether the slot has ended for good. */
+  /** The task that started last in a slot (a replica), and whether the slot has ended for good. */
   private record Run(Entry entry, Map<String, String> attributes, boolean isFinished) {
     TaskStatus status() {
       return entry.task().status();

@@ -22,9 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The image that a rolling update or rollback is about to need, so that nodes can pre-pull it.
- *
- * @param nodes the nodes of the tasks that have yet to get the image, lowest slot first
+ * The image that a rolling update or rollback is about to need, so that nodes can pre-pull it, and
+ * the nodes of the tasks that have yet to get it, lowest slot (replica number) first.
  */
 public record NextImage(String image, List<NodeId> nodes) {
   public NextImage {
@@ -40,7 +39,7 @@ public record NextImage(String image, List<NodeId> nodes) {
         || template == null
         || image == null
         || !mayPrePull(template, image)
-        || PinnedImage.of(image).isPresent()
+        || PinnedImage.of(image).isPresent() // such an image is in no registry
         || service.hasSettled()
         || service.hasPaused()) {
       return Optional.empty();
@@ -71,6 +70,7 @@ public record NextImage(String image, List<NodeId> nodes) {
   private static boolean mayPrePull(TaskSpec template, String image) {
     return switch (PullPolicy.of(template).orElse(PullPolicy.ALWAYS)) {
       case ALWAYS -> true;
+      // TAKEN_OVER is MISSING for a former Compose project
       case MISSING, TAKEN_OVER -> image.contains("@");
       case NEVER -> false;
     };
@@ -80,6 +80,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     return view.node(id)
         .map(Versioned::value)
         .filter(node -> node.isReady() && node.isActive())
+        // false: ignores conditions that affect only networks
         .filter(node -> SickNodes.preventingStart(node, false).findAny().isEmpty())
         .filter(node -> Eligibility.meets(id, node, template.placement()))
         .isPresent();

@@ -40,7 +40,7 @@ public final class RootRotationReconciler implements Planner<ClusterId> {
     return builder.build();
   }
 
-  /** Returns the event that ends the rotation: the last change of any node or of the cluster. */
+  /** Returns the log index of what ends the rotation: the last change of a node or the cluster. */
   private static long causeIndex(SwarmView view, Versioned<Cluster> cluster) {
     long latest = cluster.index();
     for (Versioned<Node> node : view.nodes().values()) {

@@ -42,7 +42,6 @@ public record AssignedTask(
     resources = Immutable.list(resources);
   }
 
-  /** Creates a task without registry credentials and dependencies. */
   public AssignedTask(
       TaskId id,
       ServiceId serviceId,
@@ -132,10 +131,7 @@ public record AssignedTask(
         surroundings);
   }
 
-  /**
-   * Returns the name of the task: {@code service.slot.id}, or with the node's id as slot for a
-   * global service.
-   */
+  /** Returns {@code service.slot.id}; for a global service, the node's ID stands for the slot. */
   public String name() {
     return serviceName + "." + (slot == 0 ? nodeId.value() : Long.toString(slot)) + "." + id;
   }

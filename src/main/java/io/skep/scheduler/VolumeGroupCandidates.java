@@ -81,6 +81,7 @@ final class VolumeGroupCandidates {
 
   /** Whether the task would block a slot that may return to the volume. */
   private static boolean isReserved(SwarmView view, Volume volume, Task task, ClusterMount mount) {
+    // true: assume that the returning slot writes
     return !volume.mode().allows(mount.writes(), true)
         && volume.keepers().stream().anyMatch(keeper -> mayReturn(view, keeper, volume, task));
   }

@@ -64,10 +64,8 @@ public final class ControlClient {
   }
 
   /**
-   * Creates a client that authenticates with these credentials and only connects to managers of the
-   * same swarm. Connections to a manager are closed when it is removed.
-   *
-   * @param allowed which managers to connect to; evaluated at each handshake
+   * Creates a client that authenticates with these credentials and connects only to managers of the
+   * same swarm that {@code allowed} accepts at the handshake. Disconnects from a removed manager.
    */
   public static ControlClient of(
       ClassicActorSystemProvider system,
@@ -183,9 +181,7 @@ public final class ControlClient {
     return viaChannelOrHttp(calls -> calls.send(to, request), () -> http().send(to, request));
   }
 
-  /**
-   * Opens an agent's session with a manager; see {@link io.skep.protocol.ManagerCalls#openSession}.
-   */
+  /** Opens an agent's session with a manager. */
   CompletionStage<Done> session(
       InetSocketAddress to, String path, Duration timeout, SessionActor<?> actor) {
     return viaChannelOrHttp(
@@ -205,9 +201,7 @@ public final class ControlClient {
     return takeOver(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
   }
 
-  /**
-   * Calls a route that uses {@link ControlRequest#handOver}; returns the raw connection. Blocks.
-   */
+  /** Calls a route that then hands over its raw TCP connection, and returns that. Blocks. */
   public KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();
@@ -234,11 +228,7 @@ public final class ControlClient {
     return http().stream(to, request);
   }
 
-  /**
-   * Opens a WebSocket.
-   *
-   * @return whether the upgrade succeeded, and the flow's materialized value
-   */
+  /** Opens a WebSocket; returns the response to the upgrade and the flow's materialized value. */
   public <M> Pair<CompletionStage<WebSocketUpgradeResponse>, M> webSocket(
       InetSocketAddress to, String path, Flow<Message, Message, M> flow) {
     return http().webSocket(to, path, flow);

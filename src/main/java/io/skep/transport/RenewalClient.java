@@ -7,9 +7,7 @@ public interface RenewalClient {
   /** Requests a certificate for a new key. */
   CompletionStage<RenewalResponse> renew(RenewalRequest request);
 
-  /**
-   * Requests the policy, with the nodes removed after the given {@link io.skep.ca.Roster#index}.
-   */
+  /** Requests the policy, with the nodes that were removed after the given log index. */
   CompletionStage<CertificatePolicy> policy(long knownIndex);
 
   /** Whether this node can get a certificate although no other node accepts its current one. */

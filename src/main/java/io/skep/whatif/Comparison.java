@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Compares two runs over the same period for a what-if report: a baseline and an alternative. */
+/**
+ * Compares two runs over the same period for a what-if report: a baseline ({@code was} in the
+ * report) and an alternative ({@code would}). A slot is one replica of a service.
+ */
 final class Comparison {
   /** Shorter differences are not reported. */
   private static final Duration MIN_DIFFERENCE = Duration.ofSeconds(1);

@@ -82,9 +82,8 @@ final class Replay {
   }
 
   /**
-   * Replays a period and returns its statistics.
+   * Replays a period with these external events, in order, and returns its statistics.
    *
-   * @param inputs the external events, in order
    * @param changed the services whose spec differs from the recording
    * @param names receives the names of all services and nodes that appear
    */

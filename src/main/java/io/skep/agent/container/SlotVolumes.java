@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the service) gets the same data. See {@link AnonymousVolumes}. Blocks.
  */
 record SlotVolumes(Engine engine) {
-  /** Whether the task's anonymous volumes are kept. A {@code skep run} task gets empty ones. */
+  /** Whether anonymous volumes outlive the task. A {@code skep run} task gets empty ones. */
   static boolean areKept(AssignedTask task) {
     return !OneOff.isOneOff(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
   }

@@ -29,7 +29,7 @@ public final class TaskStatuses {
     return status(state, message, null, container);
   }
 
-  /** The container is created. The status includes its ID, so that clients can find it. */
+  /** The container is created. Includes its ID for clients; the suffix extends the message. */
   TaskStatus prepared(String container, String suffix) {
     return status(TaskState.READY, "prepared" + suffix, null, new ContainerStatus(container, 0, 0));
   }

@@ -54,6 +54,7 @@ final class StepExecutor {
         pool.link(Long.toString(in.readLong()), current, currentName);
       }
       case POOL -> current.link(currentName, pool, Long.toString(in.readLong()));
+      // OPEN starts a regular file, NODE a special one; the boolean says whether it is new.
       case OPEN -> content.receiveFile(current, currentName, in.readBoolean());
       case NODE -> content.receiveSpecialFile(current, currentName, in.readBoolean());
       case WRITE, PUNCH, CLOSE -> throw Wire.unexpected(step + " outside a file");

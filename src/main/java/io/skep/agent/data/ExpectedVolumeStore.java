@@ -26,7 +26,7 @@ public final class ExpectedVolumeStore {
 
   private final Path file;
   private final VolumeFiles files;
-  private final VolumeGate gate;
+  private final VolumeGate gate; // checks volumes before containers start on them
   private @Nullable List<ExpectedVolume> expected;
 
   public ExpectedVolumeStore(Engine engine, Path stateDir) {

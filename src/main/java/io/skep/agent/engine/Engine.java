@@ -34,10 +34,8 @@ public interface Engine {
   Confinement confinement();
 
   /**
-   * Pulls an image; returns when the pull is complete.
-   *
-   * @param registryAuth the value of an {@code X-Registry-Auth} header, a secret
-   * @param onResponse runs when the registry has responded; may run more than once
+   * Pulls an image; returns when the pull is complete. {@code registryAuth} is the secret value of
+   * an {@code X-Registry-Auth} header. Runs the callback whenever the registry has responded.
    */
   void pull(String image, @Nullable String registryAuth, Runnable onResponse);
 
@@ -45,10 +43,8 @@ public interface Engine {
   boolean hasImage(String image);
 
   /**
-   * Creates a container without starting it. If there is a container with that name and the same
-   * {@link TaskLabels#TASK_ID}, returns that one.
-   *
-   * @return the container's id
+   * Creates a container without starting it, and returns its ID. If there is a container with that
+   * name and the same {@link TaskLabels#TASK_ID}, returns that one.
    */
   String create(ContainerRequest request);
 
@@ -92,11 +88,8 @@ public interface Engine {
   List<ContainerSummary> list(Map<String, @Nullable String> labels);
 
   /**
-   * Removes the networks that were created for tasks, except the given ones and those used by any
-   * container other than an ended task's.
-   *
-   * @param neededIds the swarm IDs of the networks to keep
-   * @return whether all other networks have been removed
+   * Removes the networks that were created for tasks, except those with these swarm IDs and those
+   * used by any container other than an ended task's. Returns whether all unneeded ones are gone.
    */
   boolean retainNetworks(Set<String> neededIds);
 
@@ -149,11 +142,7 @@ public interface Engine {
     return new Inventory(List.of(), query.paths(), List.of(), List.of());
   }
 
-  /**
-   * Returns the paths at which a container gets an anonymous volume because its image declares one.
-   *
-   * @param volumesFrom the containers whose mounts the container inherits
-   */
+  /** Returns the image's VOLUME paths, except those inherited from the given containers. */
   default List<String> imageVolumes(String image, List<String> volumesFrom) {
     return List.of();
   }

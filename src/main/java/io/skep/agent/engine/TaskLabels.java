@@ -41,7 +41,7 @@ public final class TaskLabels {
   /** On an overlay that was renamed to avoid a local network's name: its name in the swarm. */
   public static final String NETWORK_NAME = "io.skep.network.name";
 
-  /** On a gateway network that replaces an existing one: the original's settings, as JSON. */
+  /** On a {@code docker_gwbridge} that replaces an existing one: its old settings, as JSON. */
   public static final String NETWORK_ORIGINAL = "io.skep.network.original";
 
   /** On a container in overlay networks: the address of the node's DNS server. */
@@ -68,7 +68,7 @@ public final class TaskLabels {
   /** The name that Compose would give the container. */
   public static final String COMPOSE_NAME = ComposeService.NAME_LABEL;
 
-  /** Marks a container created under {@link io.skep.model.Default#COMPOSE_CONTAINERS}. */
+  /** Marks a container that behaves as under Compose: {@code docker stop} keeps it stopped. */
   public static final String AS_COMPOSE = "io.skep.as-compose";
 
   /** Marks a container to which its service's name resolves directly, without a virtual IP. */
@@ -85,7 +85,7 @@ public final class TaskLabels {
    */
   public static Map<String, String> current(String container, Map<String, String> labels) {
     Map<String, String> current = new TreeMap<>(labels);
-    current.remove(FIRST_TASK_ID); // Used in a host path, so no spec or image may set it.
+    current.remove(FIRST_TASK_ID); // It is used in a host path, so no spec or image may set it.
     String firstTaskName = labels.getOrDefault(TASK_NAME, "");
     String slotPrefix = firstTaskName.substring(0, firstTaskName.lastIndexOf('.') + 1);
     if (slotPrefix.isEmpty()

@@ -13,10 +13,8 @@ public interface CleanupSwarm {
   boolean isMember();
 
   /**
-   * Returns the IDs of the given images that services need, as of a time after this call began.
-   *
-   * @param keep how many distinct images of each service count as needed
-   * @throws IOException if no leader responds
+   * Returns the IDs of the given images that services need (up to {@code keep} distinct images for
+   * each service), as of a time after this call began. Throws if no leader responds.
    */
   Set<String> neededImageIds(List<LocalImage> images, int keep)
       throws IOException, InterruptedException;

@@ -77,12 +77,7 @@ public final class Netlink implements Closeable {
     this.socket = socket;
   }
 
-  /**
-   * Opens a socket.
-   *
-   * @param pid a process in the network namespace; 0 for the namespace of this thread
-   * @throws IOException also if the process has ended
-   */
+  /** Opens a socket in the network namespace of a running process; for pid 0, of this thread. */
   public static Netlink open(long pid, int protocol) throws IOException {
     return pid == 0 ? open(protocol) : ContainerSockets.open(pid, () -> open(protocol));
   }
@@ -135,11 +130,7 @@ public final class Netlink implements Closeable {
     }
   }
 
-  /**
-   * Sends a query and parses its results. Retries a dump that a concurrent change interrupted.
-   *
-   * @param parser returns empty to skip an object
-   */
+  /** Sends a query and parses its results, skipping empty ones. Retries an interrupted dump. */
   public <T> List<T> list(NetlinkRequest request, Function<ByteBuffer, Optional<T>> parser)
       throws IOException {
     for (int attempt = 0; attempt < MAX_DUMP_ATTEMPTS; attempt++) {

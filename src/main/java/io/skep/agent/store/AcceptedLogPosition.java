@@ -24,11 +24,8 @@ public record AcceptedLogPosition(long term, LogPosition position, boolean leade
       Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18}) (true|false) (\\w*)");
 
   /**
-   * Returns the state after receiving assignments. Reject them if the result {@link
-   * #leaderLostEvents}.
-   *
-   * @param isFirstOfSession whether they are the first of a session; only those can prove a loss,
-   *     because later ones may arrive out of order
+   * Returns the state after receiving assignments; reject them if it has {@link #leaderLostEvents}.
+   * Only a session's first assignments can prove a loss, as later ones may arrive out of order.
    */
   public AcceptedLogPosition advance(
       long nextTerm, @Nullable LogPosition next, boolean isFirstOfSession) {
@@ -42,6 +39,7 @@ public record AcceptedLogPosition(long term, LogPosition position, boolean leade
     if (leaderLostEvents) {
       return this;
     }
+    // inherited() is the index of the last event when that leader took over.
     boolean isSameLeader = nextTerm == term && next.inherited() == position.inherited();
     long commonIndex = isSameLeader ? next.index() : next.inherited();
     return commonIndex < position.index()

@@ -5,7 +5,7 @@ import io.skep.audit.history.EventHistory;
 import io.skep.state.LiveView;
 import java.util.function.LongSupplier;
 
-/** What the audit routes read: the event history, the state, and the last committed index. */
+/** What the audit routes read: the history, the current swarm state, the last committed index. */
 public record Audit(EventHistory history, LiveView view, LongSupplier lastIndex) {
   /** Returns a copy whose reads throw an ApiException once the client has disconnected. */
   Audit forRequest(ApiRequest request) {

@@ -53,10 +53,9 @@ public final class AuditRoutes {
           "event");
 
   private final Gate gate;
-  private final Supplier<Optional<Audit>> audit;
+  private final Supplier<Optional<Audit>> audit; // empty while there is no swarm
   private final Executor diskExecutor;
 
-  /** Creates the routes; {@code audit} supplies empty while there is no swarm. */
   public AuditRoutes(
       SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit, Executor diskExecutor) {
     this.gate = new Gate(lifecycle);

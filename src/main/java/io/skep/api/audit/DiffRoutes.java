@@ -72,6 +72,7 @@ public final class DiffRoutes {
             .toList();
     Optional<String> service = filterId(request, EntityKind.SERVICE, lookups);
     Optional<String> node = filterId(request, EntityKind.NODE, lookups);
+    // The swarm's own settings need a separate permission.
     boolean seesSettings = visibility.sight().canSee(Topic.of(Kind.SWARM, null));
     List<ViewDiff.Change> changes =
         ViewDiff.of(
@@ -99,7 +100,7 @@ public final class DiffRoutes {
     return json;
   }
 
-  /** Resolves the query's service or node in either view, because it may exist in only one. */
+  /** Resolves the query's service or node at both points in time, as it may exist at only one. */
   private static Optional<String> filterId(
       ApiRequest request, EntityKind kind, List<HistoryLookup> lookups) {
     return request

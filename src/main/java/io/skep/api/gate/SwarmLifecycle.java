@@ -64,19 +64,10 @@ public interface SwarmLifecycle {
     return localStatus().node();
   }
 
-  /**
-   * Creates a swarm with this node as its manager; completes when it is ready for requests.
-   *
-   * @return the id of this node; fails with {@link ApiException} if the swarm cannot be created
-   */
+  /** Creates a swarm and returns this manager's ID once ready; fails with {@link ApiException}. */
   CompletionStage<NodeId> init(SwarmInit request, Meta meta);
 
-  /**
-   * Makes this manager the only one of its swarm, keeping all data, even if the other managers
-   * still exist.
-   *
-   * @return the id of this node; fails with {@link ApiException} if that is not possible
-   */
+  /** Like {@link #init}, but keeps all data and drops the other managers, even if they exist. */
   CompletionStage<NodeId> forceNewCluster(SwarmInit request, Meta meta);
 
   /**
@@ -86,10 +77,7 @@ public interface SwarmLifecycle {
    */
   CompletionStage<Void> join(SwarmJoin request, Meta meta);
 
-  /**
-   * Whether this node is in a swarm but has no valid certificate. {@link #join} then obtains a new
-   * certificate, and the node keeps its identity.
-   */
+  /** Whether this member lacks a valid certificate; {@link #join} renews it and keeps the ID. */
   default boolean mayRejoin() {
     return false;
   }
@@ -108,10 +96,8 @@ public interface SwarmLifecycle {
   CompletionStage<Void> unlock(UnlockKey key);
 
   /**
-   * Leaves the swarm, and stops and removes this node's tasks. If this is the last manager, the
-   * swarm is deleted.
-   *
-   * @return completes when everything is removed; fails with {@link ApiException}
+   * Leaves the swarm; completes when this node's tasks are removed. If this is the last manager,
+   * the swarm is deleted. Fails with {@link ApiException}.
    */
   CompletionStage<Void> leave(boolean force, Meta meta);
 }

@@ -6,12 +6,9 @@ import io.skep.api.http.message.ResponseHead;
 /**
  * The versions and properties of a Docker Engine.
  *
- * @param apiVersion the newest API version that it supports
- * @param oldestVersion the oldest API version that it supports
+ * @param apiVersion the newest API version that it supports; {@code oldestVersion} is the oldest
  * @param software its name and version, such as {@code Docker/28.5.2 (linux)}; empty if unknown
  * @param builderVersion the default builder for clients; empty if unknown
- * @param experimental whether its experimental features are enabled
- * @param osType such as {@code linux}
  */
 public record EngineFacts(
     ApiVersion apiVersion,

@@ -20,7 +20,7 @@ public interface SwarmInfo {
   /** Whether this node is a manager that serves the swarm's API. */
   boolean controlAvailable();
 
-  /** The log format number of the release whose default settings this node's swarm uses. */
+  /** The storage format number of the release whose default behaviours this node's swarm uses. */
   default int defaults() {
     return Default.NEWEST;
   }

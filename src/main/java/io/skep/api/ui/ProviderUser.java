@@ -11,10 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads a user's name and groups from OpenID Connect claims, allowing for the quirks of Microsoft
- * Entra ID and Keycloak.
- *
- * @param settings the {@code skep.oidc} settings
- * @param sources the claims of the ID token, followed by those of UserInfo
+ * Entra ID and Keycloak. The settings are those of {@code skep.oidc}; the sources are the claims of
+ * the ID token, followed by those of UserInfo.
  */
 record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   private static final String EMAIL = "email";
@@ -36,7 +34,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   /** Returns the user's principal; throws if the name is unusable or unverified. */
   Principal principal() {
     Principal user = new Principal("oidc", name().orElse(""));
-    // Reject a name that ends like the "@managerID" suffix, which could impersonate a user.
+    // subject() drops a suffix "@managerID", so a name that ends like one could impersonate a user.
     if (!user.name().matches("\\p{Graph}{1,255}") || !user.subject().equals(user.toString())) {
       throw OpenIdConnect.signInFailed(
           "the provider gives no usable %s (expected: skep.oidc.name-claim names one of %s)"
@@ -107,7 +105,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   }
 
   private boolean isEntra() {
-    return sources.getFirst().get("tid") instanceof String;
+    return sources.getFirst().get("tid") instanceof String; // only Entra sends a tenant ID
   }
 
   private String nameClaim() {

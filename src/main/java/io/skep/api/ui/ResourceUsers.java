@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the readable networks, secrets, configs and volumes, with the services using them. */
+/** Lists the networks, secrets, configs and volumes that a client may read, with their services. */
 final class ResourceUsers {
   private final SwarmView view;
   private final Rights rights;
@@ -109,6 +109,7 @@ final class ResourceUsers {
                     .anyMatch(each -> name.equals(each.source())))
         .flatMap(task -> Stream.ofNullable(task.nodeId()))
         .forEach(volume.nodes()::add);
+    // a home is the node that holds a slot's local volume
     view.shared().homes().of(service(id).name()).values().stream()
         .flatMap(slot -> slot.homesOf(List.of(name)).stream())
         .forEach(home -> volume.nodes().add(home.node()));
@@ -183,7 +184,7 @@ final class ResourceUsers {
         usageJson(name, labels, readable)
             .put("id", id)
             .put("created", created.toEpochMilli())
-            .put("others", all.size() - readable.size()));
+            .put("others", all.size() - readable.size())); // services that the client may not read
   }
 
   private ObjectNode volumeJson(String name, Volume volume) {

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param field the display name, such as {@code env} or {@code mount /data source}
  * @param key the name of a variable, label or option; otherwise empty
- * @param from the complete old value; null if there was none
- * @param to the complete new value; null if there is none
+ * @param from the complete old value, and {@code to} the new one; null if there is none
  * @param masked whether credentials in the values are masked
  * @param text a one-line description, with long values shortened
  */

@@ -48,11 +48,9 @@ public final class ContainerEnd {
   private static final int MAX_REQUESTS_SHOWN = 4;
 
   /**
-   * An API request that acted on the container.
+   * An API request that acted on the container. It is logged after its response.
    *
    * @param signal the signal of a kill; empty for SIGKILL and for other actions
-   * @param at when the request was made
-   * @param loggedAt when it was logged, which is after its response
    * @param isConfirmed whether it is known to have succeeded
    */
   private record ContainerRequest(
@@ -77,7 +75,7 @@ public final class ContainerEnd {
 
   /**
    * Adds lines about the containers of the report's task and its predecessor, or of the service's
-   * most recently failed task.
+   * most recently failed task. A {@link SwarmView} is the swarm's state at one log index.
    *
    * @param chain the causes from which the report was created
    * @param viewBefore returns the swarm's state before the event with a given index
@@ -103,7 +101,7 @@ public final class ContainerEnd {
                           id,
                           task.value(),
                           requestEvents(events, id),
-                          now.horizon().time()))
+                          now.horizon().time())) // the history is complete from then on
               .orElse(List.of())) {
         long position = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
         lines.add((int) position, line);
@@ -142,11 +140,7 @@ public final class ContainerEnd {
         .map(event -> viewBefore.apply(event.index()));
   }
 
-  /**
-   * Returns the latest request events for a task's container, even those that were logged late.
-   *
-   * @param events returns an entity's events by its persistence id
-   */
+  /** Returns the latest request events for a task's container, even those that were logged late. */
   private static List<LoggedEvent> requestEvents(
       Function<String, EntityEvents> events, TaskId task) {
     return Stream.of(EntityKind.REQUEST, EntityKind.EXEC)
@@ -261,6 +255,7 @@ public final class ContainerEnd {
       case RequestServed it when node.value().equals(it.node()) && it.status() < 300 ->
           Optional.of(
               new ContainerRequest(who, it.action(), "", it.at(), loggedAt, it.status() != 0));
+      // An exec, attach, copy or kill. The status 0 means that the outcome is unknown.
       case ContainerEntered it
           when node.value().equals(it.node()) && (it.status() == null || it.status() < 300) ->
           Optional.of(

@@ -26,6 +26,7 @@ public final class LastRolledOut {
   private static Optional<Revision> of(ServiceRevisions revisions, Predicate<ServiceSpec> filter) {
     List<Revision> recent =
         revisions
+            // true: collapses each series of job runs or scalings
             .page(Long.MAX_VALUE, MAX_REVISIONS_SEARCHED, true)
             .lines()
             .map(RevisionPage.Line::revision)

@@ -157,7 +157,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
 
   private boolean matchesFirstEvent(LoggedEvent first) {
     return switch (first.recorded().event()) {
-      case ContainerEntered entered ->
+      case ContainerEntered entered -> // the record of an exec, attach, copy or kill
           matchesId(entered.service())
               || (servicesOnly ? entered.isOfService(nameOrId) : entered.concerns(nameOrId));
       case RequestServed served ->
@@ -165,12 +165,12 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
               || (servicesOnly ? served.isOfService(nameOrId) : served.concerns(nameOrId));
       case CommandRefused refused -> matchesRefusal(refused);
       case MoveEvent.MoveStarted started -> matchesId(first.id()) || matchesMove(started.spec());
-      case DataEvent event ->
+      case DataEvent event -> // about local volumes
           event.services().contains(nameOrId)
               || (!servicesOnly
                   && event instanceof DataEvent.OfVolume it
                   && it.target().volume().equals(nameOrId));
-      case TaskCreated created when servicesOnly ->
+      case TaskCreated created when servicesOnly -> // includes the tasks of skep run
           OneOff.ownerName(created.serviceName()).equals(nameOrId)
               || matchesId(OneOff.owner(created.serviceId()).value());
       case Object any when servicesOnly && first.kind() != EntityKind.SERVICE -> false;

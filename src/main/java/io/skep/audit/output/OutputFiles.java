@@ -51,7 +51,7 @@ public final class OutputFiles {
     return all;
   }
 
-  /** Restores a backup from {@link #export}, without unknown services and later failures. */
+  /** Restores an {@link #export}, skipping unknown services and failures after the given time. */
   public void restore(List<String> backup, SwarmView view, Instant restoreTime) throws IOException {
     for (KeptOutput output : backup.stream().flatMap(text -> decrypt(text).stream()).toList()) {
       if (view.service(output.service()).isPresent()) {

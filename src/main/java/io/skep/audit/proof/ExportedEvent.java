@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   /**
    * Reads all events in file order, including those that the export repeats from outside its index
-   * range. Does not verify them.
-   *
-   * @throws ForgedException if the file is damaged
-   * @throws IllegalArgumentException if an event is malformed
+   * range. Does not verify them, but throws for a damaged file or a malformed event.
    */
   public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
       throws IOException, ForgedException {
@@ -25,6 +22,7 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
     for (ExportReader.Line line = in.next(); line != ExportReader.None.END; line = in.next()) {
       if ((line instanceof ExportReader.Kept kept ? kept.event() : line)
           instanceof ExportReader.Event next) {
+        // the Merkle tree leaf holds the metadata
         reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));
       }
     }

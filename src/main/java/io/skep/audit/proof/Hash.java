@@ -77,7 +77,7 @@ public final class Hash {
     return Arrays.hashCode(bytes);
   }
 
-  /** In base64, as in checkpoints. */
+  /** In base64, as in the signed checkpoints of a transparency log. */
   @Override
   public String toString() {
     return new String(Base64.getEncoder().encode(bytes), StandardCharsets.US_ASCII);

@@ -31,7 +31,7 @@ public final class RequestLog implements AutoCloseable {
   private static final Duration UPGRADE_RETRY_DELAY = Duration.ofSeconds(5);
   private static final Duration STUCK_THRESHOLD = Duration.ofMinutes(1);
 
-  private final Path directory;
+  private final Path directory; // the data directory of the node's current swarm
   private final Supplier<Optional<NodeId>> memberId;
   private final RecordDelivery delivery;
   private final InstantSource clock;
@@ -56,12 +56,7 @@ public final class RequestLog implements AutoCloseable {
     void end(Optional<RequestRecord> record);
   }
 
-  /**
-   * Creates the log of a daemon.
-   *
-   * @param directory the data directory of the node's current swarm
-   * @param memberId returns the node's ID while it is in a swarm, even a locked one
-   */
+  /** {@code memberId} returns the node's ID while it is in a swarm, even a locked one. */
   public RequestLog(
       Path directory,
       Supplier<Optional<NodeId>> memberId,

@@ -35,7 +35,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep verify}: checks an export or an archive offline against signed checkpoints. */
+/**
+ * {@code skep verify}: checks an export or an archive offline against signed checkpoints (Merkle
+ * tree roots). A piece is one file of the archive. A gap is an event without content; if the file
+ * does not sign its gaps, a logged event of history retention must account for them.
+ */
 @Command(
     name = "verify",
     description = {

@@ -4,10 +4,7 @@ package io.skep.cli.client;
 public final class Background {
   private Background() {}
 
-  /**
-   * Starts a daemon thread. It is a platform thread, because with virtual threads the JVM's exit
-   * would wait 300 ms for their socket poller.
-   */
+  /** Starts a platform daemon thread; a virtual thread's socket poller delays exit by 300 ms. */
   public static void start(Runnable work) {
     Thread.ofPlatform().daemon().start(work);
   }

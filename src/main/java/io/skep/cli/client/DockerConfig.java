@@ -18,11 +18,7 @@ public record DockerConfig(Path directory) {
   private static final String CONFIG_FILE = "config.json";
   private static final String CURRENT_CONTEXT_KEY = "currentContext";
 
-  /**
-   * The daemon endpoint of a context.
-   *
-   * @param certificates the directory for ca.pem, cert.pem and key.pem; it may not exist
-   */
+  /** A context's endpoint. The directory for ca.pem, cert.pem and key.pem may not exist. */
   record Context(String host, Path certificates, boolean skipsVerification) {}
 
   /** Uses the directory that DOCKER_CONFIG names, or else {@code ~/.docker}. */

@@ -134,7 +134,7 @@ final class SetupRun {
               RemoteHost host = inventory.host(step.host());
               if (newHosts.contains(step)) {
                 int index = withoutSkep.indexOf(step.host());
-                host.runPackageScript(
+                host.runPackageScript( // Each word is a function of packages.sh; "true" skips one.
                     String.join(
                         "; ",
                         index < 0 ? "update_lists" : "true",

@@ -200,6 +200,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     }
     Progress progress = host.progress();
     PlanReport.of(planned, host).printCommands(progress.out());
+    // the other hosts signal through Docker Swarm
     ReadySignals waiting = new ReadySignals(host.engine());
     waiting.await(planned, otherNodes(planned), progress);
     waiting.stopSignals(progress);
@@ -258,7 +259,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     SwarmImport swarmImport = newImport(host, saved, logins);
     if (!(otherNodes(saved).isEmpty() && record.attachments().isEmpty())) {
       swarmImport.run(step -> !(step.work() instanceof ImportStep.CreateService));
-      // Services may need these containers. The wait below keeps replicas from all starting here.
+      // Services may need non-task containers. The wait keeps replicas from all starting here.
       new PlainContainers(skep).attach(record.attachments());
       MigrationStatus status = new MigrationStatus(saved.inventory(), skep);
       Optional<String> _ =

@@ -25,9 +25,8 @@ record Progress(PrintWriter out) {
 
   /**
    * Polls until the supplier reports nothing pending, and prints its report whenever that changes.
-   * A failed call is retried, because daemons and leaders come and go during a migration.
-   *
-   * @return what is still pending at the timeout; empty on success
+   * Retries a failed call, because daemons and leaders come and go during a migration from Docker
+   * Swarm. Returns what is still pending at the timeout; empty on success.
    */
   Optional<String> await(Duration timeout, Supplier<? extends Collection<String>> pending) {
     long startNanos = System.nanoTime();

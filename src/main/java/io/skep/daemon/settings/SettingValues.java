@@ -1,7 +1,6 @@
 package io.skep.daemon.settings;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.time.Duration;
@@ -41,11 +40,7 @@ public final class SettingValues {
     this.defaults = defaults;
   }
 
-  /**
-   * Checks each non-default value of the resolved config.
-   *
-   * @throws ConfigException if a value has the wrong type, with its line
-   */
+  /** Checks the resolved config's non-default values; a wrong type throws ConfigException. */
   public static Usable of(Config config, Config defaults) {
     SettingValues values = new SettingValues(config, defaults);
     defaults.withOnlyPath("skep").entrySet().stream()

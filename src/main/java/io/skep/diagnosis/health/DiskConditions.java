@@ -30,7 +30,7 @@ final class DiskConditions {
 
   private DiskConditions() {}
 
-  /** Checks the daemon's data directory with a test write, the only way to detect a quota. */
+  /** Checks Skep's data directory with a test write, the only way to detect a quota. */
   static Optional<NodeCondition> ofDataDirectory(Path directory) {
     String description = "Skep's data directory " + directory;
     Path probe = directory.resolve(PROBE_FILE);
@@ -52,7 +52,7 @@ final class DiskConditions {
     return checkFreeSpace(directory, description);
   }
 
-  /** Checks the engine's directory without writing, which the daemon's systemd unit forbids. */
+  /** Checks Docker Engine's directory without writing, which Skep's systemd unit forbids. */
   static Optional<NodeCondition> ofEngineRoot(Path root) {
     String description = "the Docker Engine's directory " + root;
     try {

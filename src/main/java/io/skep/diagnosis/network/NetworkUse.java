@@ -26,7 +26,7 @@ public record NetworkUse(SwarmView view) {
   /** A task's membership in a network; {@code reason} says why it is missing, else null. */
   public record Membership(String network, @Nullable String address, @Nullable String reason) {}
 
-  /** An address, and the service, task or container that has it. */
+  /** An address, and the service, task or container ({@code user}) that has it. */
   public record Holder(String address, String user) {}
 
   /** Returns the task's membership in each network of its service. */

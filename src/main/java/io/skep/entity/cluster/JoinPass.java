@@ -9,12 +9,10 @@ import java.util.Objects;
 
 /**
  * A join token with limited lifetime and uses, in addition to the swarm's worker and manager
- * tokens. Only the SHA-256 of the token is stored.
+ * tokens. Only the SHA-256 of the token is stored, in hex, as {@code fingerprint}.
  *
  * @param role {@code manager} or {@code worker}
- * @param fingerprint SHA-256 of the token, hex
- * @param uses how many machines it admits
- * @param usedBy the nodes that have joined with it
+ * @param uses how many machines it admits in total
  */
 public record JoinPass(
     String id,

@@ -53,12 +53,7 @@ public record StackChanges(
     }
   }
 
-  /**
-   * A secret or config to create or relabel.
-   *
-   * @param from the current spec; null for a new object
-   * @param content the encrypted data; null unless the object is new
-   */
+  /** A secret or config to create ({@code from} is null) or relabel ({@code content} is null). */
   public record PayloadStep(
       SharedObject object,
       @Nullable PayloadSpec from,

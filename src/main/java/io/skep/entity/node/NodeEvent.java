@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Events of a node. */
 public sealed interface NodeEvent {
-  /** The node joined the swarm. */
   record NodeJoined(
       NodeSpec spec,
       @Nullable NodeDescription description,
@@ -19,7 +18,6 @@ public sealed interface NodeEvent {
   /** The node's agent sent a new description. */
   record NodeDescribed(NodeDescription description) implements NodeEvent {}
 
-  /** The observed status of the node changed. */
   record NodeStatusChanged(NodeStatus status) implements NodeEvent {}
 
   /** The status of the node in the Raft group changed; null for a worker. */
@@ -28,22 +26,14 @@ public sealed interface NodeEvent {
   /** A user changed the spec. */
   record NodeUpdated(NodeSpec spec) implements NodeEvent {}
 
-  /**
-   * The node repaired network settings that were changed outside Skep.
-   *
-   * @param repairs a description of each problem
-   */
+  /** The node repaired network settings that were changed outside Skep; describes each problem. */
   record NetworksRepaired(List<String> repairs) implements NodeEvent {
     public NetworksRepaired {
       repairs = List.copyOf(repairs);
     }
   }
 
-  /**
-   * A condition (a problem of the node, such as a full disk) began, changed or ended.
-   *
-   * @param conditions all current conditions of the node
-   */
+  /** A node's problem, such as a full disk, began, changed or ended. Lists all current ones. */
   record NodeConditionsChanged(List<NodeCondition> conditions) implements NodeEvent {
     public NodeConditionsChanged {
       conditions = List.copyOf(conditions);

@@ -1,8 +1,8 @@
 package io.skep.entity.retention;
 
-/** Events of history retention, which empties or archives old events. Each is its own command. */
+/** Events of history retention, which erases or archives old events. Each is its own command. */
 public sealed interface HistoryEvent permits HistoryRemoved, StateRecorded, HistoryArchived {
-  /** Returns the log index up to which the history is emptied or archived. */
+  /** Returns the log index up to which the history is erased or archived. */
   long index();
 
   /** Returns the id of the entity that stores this event; each archive file has its own. */

@@ -44,7 +44,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a service. Refuses an update if the spec changed since the client read it. */
+/**
+ * Decides which events a command to a service causes, and applies events to the service's state.
+ * Refuses an update if the spec changed since the client read it.
+ *
+ * <p>In events, {@code rest} is the update status of a service that must not run, {@code declared}
+ * the replicas that a user gave an autoscaled service, {@code automatic} marks an update by
+ * automation such as autoscaling, and {@code minor} a user's update that keeps the application.
+ */
 public record ServiceDecider(String id) implements Decider<ServiceCommand, ServiceEvent, Service> {
   @Override
   public Decision<ServiceEvent> decide(@Nullable Service state, ServiceCommand command) {

@@ -1,10 +1,6 @@
 package io.skep.journal.cassandra;
 
-/**
- * A setting or state of a Cassandra cluster that can lose events or stop writes.
- *
- * @param message what was found, what it risks and how to fix it
- */
+/** A Cassandra setting or state that can lose events or stop writes, and a message with its fix. */
 public record ClusterRisk(Kind kind, String message) {
   public enum Kind {
     /** A power cut can lose acknowledged events, or the sync mode is unknown. */

@@ -32,7 +32,6 @@ final class Committer {
    *     the batch is part of the log
    * @throws io.skep.journal.WriteTooLargeException if the batch, which is then a single write,
    *     cannot be stored; no row of it was written
-   * @throws EventsLostException if the last event is gone
    * @throws com.datastax.oss.driver.api.core.DriverException if Cassandra does not respond
    */
   void commit(Batch batch, long term, boolean backToBack, Consumer<List<LogRow>> onCommitted) {

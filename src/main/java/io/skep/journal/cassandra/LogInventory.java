@@ -76,8 +76,8 @@ record LogInventory(
   }
 
   /**
-   * Whether the per-entity table must have this event. An event whose payload was removed is only
-   * needed if a manager that saw it with its payload has reported it lost.
+   * Whether the per-entity table must have this event. An event whose payload was removed
+   * ("emptied") is only needed if a manager that saw it with its payload has reported it lost.
    */
   private static boolean needsEntityRow(LogRow row, Tables tables, List<Loss> reported) {
     return !row.isTermOpened()

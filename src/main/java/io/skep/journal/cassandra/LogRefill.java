@@ -37,10 +37,8 @@ final class LogRefill {
   }
 
   /**
-   * Restores the missing events and returns their number.
-   *
-   * @param lastSeen the newest event that this manager has seen
-   * @param sources the sources, in order of preference
+   * Restores the missing events from the sources, which are in order of preference, and returns
+   * their number. {@code lastSeen} is the newest event that this manager has seen.
    */
   long run(LogRowPosition lastSeen, List<RowSource> sources) {
     RowSource log =
@@ -106,7 +104,7 @@ final class LogRefill {
     }
   }
 
-  static void requireApplied(boolean applied) {
+  static void requireApplied(boolean applied) { // the result of a compare-and-set
     if (!applied) {
       throw new CopyFailedException("a manager has opened a term meanwhile; run the command again");
     }

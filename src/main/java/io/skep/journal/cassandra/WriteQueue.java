@@ -7,23 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A bounded queue of waiting writes. Refuses writes immediately while the journal is unavailable.
- */
+/** A bounded queue of waiting writes. Refuses new ones at once while the journal is unavailable. */
 final class WriteQueue {
   private static final int MAX_BATCH_EVENTS = 256;
   private static final int MAX_BATCH_BYTES = 1 << 19;
 
-  private final long maxBytes;
+  private final long maxBytes; // of all waiting writes together
   private final Runnable onAdded;
   private final ArrayDeque<Append> waiting = new ArrayDeque<>();
   private long bytes;
   private @Nullable JournalUnavailableException refusal;
 
-  /**
-   * @param maxBytes the maximum size of all waiting writes, in bytes
-   * @param onAdded called when a write was added
-   */
   WriteQueue(long maxBytes, Runnable onAdded) {
     this.maxBytes = maxBytes;
     this.onAdded = onAdded;
@@ -80,12 +74,10 @@ final class WriteQueue {
     failAll(cause);
   }
 
-  /** Accepts new writes again. */
   synchronized void resume() {
     refusal = null;
   }
 
-  /** Fails all waiting writes. */
   void failAll(RuntimeException cause) {
     List<Append> failed;
     synchronized (this) {

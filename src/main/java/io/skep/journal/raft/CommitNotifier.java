@@ -26,14 +26,13 @@ final class CommitNotifier {
 
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong latestRound = new AtomicLong();
-  private volatile long committedAt;
+  private volatile long committedAt; // by System.nanoTime()
 
   CommitNotifier(JournalThreads threads, Supplier<@Nullable ManagerGroup> currentMember) {
     this.threads = threads;
     this.currentMember = currentMember;
   }
 
-  /** Called after each commit. */
   void onCommit() {
     committedAt = System.nanoTime();
     var group = currentMember.get();

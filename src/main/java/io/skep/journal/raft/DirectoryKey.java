@@ -15,12 +15,7 @@ final class DirectoryKey {
 
   private DirectoryKey() {}
 
-  /**
-   * Reads the key, or creates it.
-   *
-   * @param mayCreate whether a missing key may be created; must be false if there is already data
-   * @throws IOException if the key is missing, has the wrong size, or is readable by others
-   */
+  /** Reads the key, which must be private. {@code mayCreate} must be false if there is data. */
   static byte[] load(Path keysDir, boolean mayCreate) throws IOException {
     var file = keysDir.resolve(FILE);
     if (Files.exists(file)) {

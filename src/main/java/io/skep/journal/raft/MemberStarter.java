@@ -7,9 +7,8 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts the Raft member of a journal, initially and after a full disk has stopped it.
+ * Starts this manager's member of the Raft group, initially and after a full disk has stopped it.
  *
- * @param listener is notified about the member's state
  * @param mayLead whether the member accepts a leadership transfer
  */
 record MemberStarter(
@@ -20,19 +19,18 @@ record MemberStarter(
     BooleanSupplier mayLead) {
 
   /**
-   * Starts the member, after installing the latest checkpoint if it is ahead of the store.
-   *
-   * @param term the latest term that this process has seen, -1 if it has just started
-   * @param isRestart whether the member has run before in this process
+   * Starts the member, after installing the latest checkpoint if it is ahead of the event store.
+   * {@code term} is the latest that this process has seen; -1 if the process has just started.
    */
   ManagerGroup start(long term, boolean isRestart) throws IOException {
     var settings = config.group();
     if (isRestart && settings.start() == GroupConfig.Start.FORCE_NEW_GROUP) {
-      // Do not force a new group twice: managers that have joined since would be split off.
+      // Do not force a new group twice: managers that have joined since would be split off. FOUND
+      // (create a group) has no effect on an existing log.
       settings =
           settings.with(GroupConfig.Start.FOUND, settings.listen(), settings.electionTimeout());
     }
-    checkpoints.load(settings.groupDir().resolve("sm"));
+    checkpoints.load(settings.groupDir().resolve("sm")); // Ratis's state machine directory
     var newest = checkpoints.newest();
     if (newest != null && newest.getIndex() > applier.state().appliedIndex()) {
       // The checkpoint came from the leader, or the store was lost.

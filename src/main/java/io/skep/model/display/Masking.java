@@ -39,9 +39,7 @@ public enum Masking {
     return applyMask(value, positionsToMask(name, value));
   }
 
-  /**
-   * Returns the parts that {@link #maskValue} masks, so that callers can detect changes in them.
-   */
+  /** Returns the parts that {@link #maskValue} masks, so that callers can detect their changes. */
   public List<String> maskedParts(String name, String value) {
     BitSet hidden = positionsToMask(name, value);
     List<String> parts = new ArrayList<>();
@@ -117,7 +115,10 @@ public enum Masking {
     return hidden;
   }
 
-  /** A value that starts with {@code $} is not harmless, because no shell will expand it. */
+  /**
+   * Whether the value is no secret despite its name, such as a switch or a reference. A value that
+   * starts with {@code $} is not harmless, because no shell will expand it.
+   */
   private static boolean isHarmless(String name, String value) {
     return (CredentialPatterns.isReference(value) && !value.startsWith("$"))
         || (name.equals("PWD") && value.startsWith("/"))

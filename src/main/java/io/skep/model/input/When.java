@@ -4,7 +4,6 @@ import java.time.Instant;
 
 /** A point in a swarm's history as a user specifies it: an event index or a time. */
 public sealed interface When {
-  /** The event with this index. */
   record Event(long index) implements When {}
 
   /** The inclusive range that a typed time stands for, such as a whole second or a week. */

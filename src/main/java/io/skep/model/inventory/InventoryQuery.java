@@ -7,10 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Asks a node which of these things it has, and which containers use them.
+ * Asks a node which of these volumes, host paths and ports it has, and which containers use them.
  *
- * @param volumes volume names
- * @param paths absolute host paths
  * @param ports such as {@code 80/tcp}
  * @param projects Compose projects, by name or directory
  * @param services IDs of services whose containers to report, for their anonymous volumes

@@ -8,7 +8,6 @@ public final class TemplateException extends RuntimeException {
     super(message);
   }
 
-  /** Returns the message, never null. */
   public String message() {
     return String.valueOf(getMessage());
   }

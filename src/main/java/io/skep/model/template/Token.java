@@ -1,10 +1,6 @@
 package io.skep.model.template;
 
-/**
- * A token of an action, which is a part of a Go template in double braces.
- *
- * @param offset the token's position in the template, from 0
- */
+/** A token of an action (a part of a Go template in double braces), with its template offset. */
 record Token(Kind kind, String text, int offset) {
   enum Kind {
     /** {@code .Name}, including the dot. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Orders the removal of a Compose file's services as {@code docker compose down} does: each goes
- * after the tasks of its clients have ended, because they may still write to it while they stop.
+ * Orders the removal of a Compose file's services as {@code docker compose down} does: each is
+ * removed after the tasks of its dependents have ended, as they may write to it while they stop.
  */
 record RemovalOrder(Rollout rollout) {
   private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
@@ -25,7 +25,7 @@ record RemovalOrder(Rollout rollout) {
         .filter(other -> precedes(other, step) && !rollout.isFinished(other.name()));
   }
 
-  /** Returns a waiting state while a removed service's tasks stop, if another removal waits. */
+  /** Returns STARTING (not finished) while the service's tasks stop, if another removal waits. */
   Optional<Readiness> awaitTaskStop(ServiceStep step, Instant removedAt) {
     if (rollout.changes().services().stream().noneMatch(other -> precedes(step, other))) {
       return Optional.empty();
@@ -45,7 +45,7 @@ record RemovalOrder(Rollout rollout) {
                     deadline));
   }
 
-  /** Whether the client goes first. In a rollback, a step follows the steps of its dependents. */
+  /** Whether {@code dependent} goes first. A removal step depends on those of its dependents. */
   private static boolean precedes(ServiceStep client, ServiceStep server) {
     return client.action() == ServiceStep.Action.REMOVE
         && server.action() == ServiceStep.Action.REMOVE

@@ -12,7 +12,6 @@ public sealed interface MoveStep {
   /** Do nothing until the swarm state changes. */
   record Wait(String why) implements MoveStep {}
 
-  /** Send a command to the move's entity. */
   record SendCommand(MoveCommand command) implements MoveStep {}
 
   /** Copy the current part: while its tasks run, or, if {@code last}, after they have stopped. */

@@ -14,9 +14,7 @@ record FollowerProgress(boolean hasWaitingClient, long matchIndex, long matchedA
 
   /**
    * Whether entries for this follower can be delayed: no client waits for them, and the leader has
-   * a majority with the followers that are ahead.
-   *
-   * @param voters the size of the group, including the leader
+   * a majority of the {@code voters}, which include itself, with the followers that are ahead.
    */
   boolean canBeDelayed(Collection<FollowerProgress> followers, int voters) {
     int ahead = 0;

@@ -47,10 +47,7 @@ public final class LeaderFailureDetector implements LeaderConnections.Handler {
   /** The delay between the candidacies of two members, so that they do not split the votes. */
   private static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
-  /**
-   * Polling is needed because a dying process closes its connections and its port one by one, and
-   * other members may notice that later.
-   */
+  /** Polled, as a dying process closes its sockets one by one, and others may notice it later. */
   private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** A count, not a deadline, because a busy host can stall for longer than all attempts take. */

@@ -50,7 +50,7 @@ record MemberLifeCycle(RaftServer.Division member) {
         return;
       }
     }
-    voteHandler.run(); // Unlocked: may wait for the election timer, which takes the lock.
+    voteHandler.run(); // Without the lock: may wait for the election timer, which takes it.
   }
 
   /** Ratis votes only in the state {@code RUNNING}, so this enters that state temporarily. */

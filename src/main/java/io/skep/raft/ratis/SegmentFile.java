@@ -87,8 +87,6 @@ final class SegmentFile {
   /**
    * Whether the damage at {@code offset} can result from a torn (interrupted) last write: bytes may
    * be missing (truncated or still zero) but not different, and no complete record may follow.
-   *
-   * @param expectedIndex the Raft index that the incomplete entry should have
    */
   boolean isTornAt(int offset, long expectedIndex) {
     if (hasValidRecordAfter(offset)
@@ -124,6 +122,7 @@ final class SegmentFile {
   }
 
   private boolean isTruncatedInSizeField(int offset) {
+    // A varint has up to 5 bytes, and all but the last are negative (high bit set).
     return dataEnd - offset < 5 && bytes[dataEnd - 1] < 0;
   }
 

@@ -58,10 +58,9 @@ final class MeshIpv6 {
   }
 
   /**
-   * Returns the rules that keep a host that was not a router from forwarding between its uplinks.
-   * Bridges that were added later belong to containers or virtual machines, and are exempt.
-   *
-   * @param needed whether this node turns forwarding on
+   * Returns the nftables rules that keep a host that was not a router from forwarding between its
+   * uplinks. Bridges that were added later belong to containers or virtual machines, and are
+   * exempt.
    */
   static List<String> transitRules(boolean needed) {
     if (!HostIpv6.wasForwardingOff() && (!needed || HostIpv6.isForwarding())) {

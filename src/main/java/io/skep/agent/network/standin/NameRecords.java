@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Everything needed to serve DNS on this node. The daemon stores it as JSON for the {@link
- * StandIn}, the process that answers while the daemon is down.
+ * Everything needed to serve DNS on this node. The Skep daemon stores it as JSON for the {@link
+ * StandIn}, the process that answers while the daemon is down. A container's {@code resolver} is
+ * the address of this node's DNS server in its settings; {@code resolved} says whether it uses one.
  *
  * @param swarm the part of the swarm's state that concerns this node's networks
  * @param addresses the host's addresses at which the name server listens
@@ -66,7 +67,7 @@ public record NameRecords(
     Set<String> ids = new HashSet<>();
     networks.forEach(network -> ids.add(network.id()));
     return new NameRecords(
-        new NetworkUpdate(
+        new NetworkUpdate( // a complete state, in a single part
             state.version(),
             true,
             false,
@@ -87,10 +88,10 @@ public record NameRecords(
 
   private static ServiceEndpoint withoutPorts(ServiceEndpoint service) {
     return new ServiceEndpoint(
+        // no ports, no masquerading
         service.id(), service.name(), service.virtualIps(), service.aliases(), List.of(), false);
   }
 
-  /** Returns the records in the form that the name server uses. */
   public DnsData toDnsData() {
     NetworkState state = NetworkState.NONE.with(swarm);
     return DnsData.of(new Endpoints(state), swarm.networks(), containers);

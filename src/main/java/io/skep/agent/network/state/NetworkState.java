@@ -99,6 +99,7 @@ public record NetworkState(
   /** The host names that users have chosen for a node's tasks, without the generated ones. */
   public List<String> hostnamesOn(String node) {
     return tasks.values().stream()
+        // a standalone container has no service
         .filter(task -> task.node().equals(node) && !task.service().isEmpty())
         .flatMap(task -> task.aliases().stream())
         .filter(alias -> !SHORT_ID.matcher(alias).matches())

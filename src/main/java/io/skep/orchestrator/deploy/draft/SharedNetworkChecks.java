@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that deploying a stack does not cut off other containers that share an engine network or a
- * namespace with its Compose project. Under Compose, they would stay connected.
+ * namespace with its Compose project. Under Compose, they would stay connected. A link is a
+ * container's membership in such a network, or in a namespace of another container, its owner.
  */
 record SharedNetworkChecks(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
