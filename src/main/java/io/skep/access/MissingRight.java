@@ -10,10 +10,8 @@ public final class MissingRight {
   private MissingRight() {}
 
   /**
-   * Returns text like {@code create:service for the service web: it needs the label team=a}.
-   *
-   * @param action the denied action
-   * @param name the name of the action's object; empty if unknown
+   * Returns text like {@code create:service for the service web: it needs the label team=a}. The
+   * name is that of the denied action's object; empty if unknown.
    */
   public static String describe(Rights rights, Action action, String name) {
     String right = action.verb() + ":" + action.kind();

@@ -30,12 +30,7 @@ public final class RequiredActions {
 
   private RequiredActions() {}
 
-  /**
-   * Returns the actions needed to give a service this spec. Scaling alone needs none.
-   *
-   * @param old the current spec; null for a new service
-   * @param spec the new spec, in its stored form
-   */
+  /** Returns the actions needed to deploy the spec, in its stored form. Scaling needs none. */
   public static List<Action> toDeploy(
       @Nullable ServiceSpec old, ServiceSpec spec, ReferenceResolver references) {
     TaskSpec task = spec.taskTemplate();
@@ -87,11 +82,8 @@ public final class RequiredActions {
   }
 
   /**
-   * Returns the actions needed to enter a task's container, as with exec.
-   *
-   * @param service null if the service was removed
-   * @param labels the labels that rules are matched against
-   * @param allCapabilities whether the command gets all capabilities
+   * Returns the actions needed to enter a task's container, as with exec. The service is null if it
+   * was removed, and the labels are those that access rules are matched against.
    */
   public static List<Action> toEnter(
       @Nullable ServiceSpec service,
@@ -106,7 +98,7 @@ public final class RequiredActions {
         labels);
   }
 
-  /** Entering a non-service container is privileged, because it may have any host access. */
+  /** Entering a standalone container is privileged, because it may have any host access. */
   public static List<Action> toEnterPlainContainer() {
     return List.of(new Action(Verb.PRIVILEGED, Kind.CONTAINER));
   }
@@ -117,10 +109,8 @@ public final class RequiredActions {
   }
 
   /**
-   * Returns the actions needed to create or relabel a secret. That is privileged if it has a
-   * driver, because its name and labels can then select any secret of the external provider.
-   *
-   * @param old null for a new secret
+   * Returns the actions needed to create ({@code old} is null) or relabel a secret. With a driver
+   * that is privileged, because its name and labels can select any secret of the external provider.
    */
   public static List<Action> toChangeSecret(@Nullable PayloadSpec old, PayloadSpec spec) {
     if (!spec.hasDriver() || spec.equals(old)) {
@@ -136,11 +126,7 @@ public final class RequiredActions {
     return privilegedIf(HostAccess.isGrantedBy(network), Kind.NETWORK, network.labels());
   }
 
-  /**
-   * Returns the actions needed to create or remove a network on the manager's own engine.
-   *
-   * @param labels null if unknown
-   */
+  /** For a network on the manager's own Docker Engine; the labels are null if unknown. */
   public static List<Action> toChangeLocalNetwork(@Nullable Map<String, String> labels) {
     return List.of(new Action(Verb.PRIVILEGED, Kind.NETWORK, labels));
   }

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Converts the secrets and configs (payloads) of a Compose file, and the references to them. */
+/**
+ * Converts the secrets and configs (payloads) of a Compose file, and the references to them. The
+ * client marks a file as unsent, with a reason, if a swarm cannot store it.
+ */
 final class Payloads {
   private static final long READABLE_BY_ALL = 0444;
   private static final long EXECUTABLE_BY_ALL = 0555;
@@ -103,6 +106,7 @@ final class Payloads {
   }
 
   private static String content(String section, Value declared, JsonNode sent) {
+    // Read these keys, so that they are not reported as unsupported.
     declared.get("file").text();
     declared.get("environment").text();
     byte[] content = declared.get("content").text().getBytes(UTF_8);

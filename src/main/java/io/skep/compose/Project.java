@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The context of one conversion: a Compose file's model (its normalized JSON), the name and current
- * state of the target stack, and the format and release rules to apply.
+ * state of the target stack, whether it is a Compose or a stack file, and which release's rules
+ * apply.
  */
 record Project(String stack, Value model, FileFormat format, DeployedStack deployed, Rules rules) {
   private static final int MAX_PAYLOAD_NAME_LENGTH = 64;

@@ -34,7 +34,7 @@ final class UnsupportedKeys {
   private static final Set<String> REFUSED_IN_STACKS =
       Set.of("volumes_from", "device_cgroup_rules", "runtime", "cgroup", "uts");
 
-  /** Errors that are only warnings in a stack file, where these keys promise no effect. */
+  /** Errors in a Compose file, but only warnings in a stack file, where no effect is expected. */
   private static final Set<KnownDifference> WARNED_IN_STACKS =
       Set.of(
           KnownDifference.MAC_ADDRESS,

@@ -76,8 +76,8 @@ final class TaskNames {
   }
 
   /**
-   * Returns the name that Compose gives the container. A task that is resolved to its own address
-   * also gets its service's aliases before it is ready, so that its program can bind to them.
+   * Returns the name that Compose gives the container. If DNS resolves to the task's own address,
+   * adds its service's aliases even before it is ready, so that its program can bind to them.
    */
   private static List<String> composeAliases(SwarmView view, Task task) {
     SlotAddresses addresses = new SlotAddresses(view);

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the seed node through which this node joins the gossip cluster. Not thread-safe. */
+/** Tracks the seed node through which this node joins the Pekko gossip cluster. Not thread-safe. */
 final class SeedNode {
   private final GossipSettings settings;
   private final Map<UniqueAddress, Long> unreachableSince = new HashMap<>();

@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a node reports about a standalone container, that is, one that belongs to no task.
- *
- * @param name its current name, which the engine may have chosen
- * @param hostnames its short ID and its hostname
+ * What a node reports about a standalone container, that is, one that belongs to no task. The name
+ * is its current one, and the hostnames are its short ID and its hostname.
  */
 public record ObservedContainer(String name, List<String> hostnames, boolean running) {
   public ObservedContainer {

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
 
 /**
- * The payload of a secret or a config, encrypted with a key that only this object uses. It can be
- * decrypted until that key is destroyed.
+ * The content of a secret or a config, encrypted (sealed) with a key that only this object uses. It
+ * can be decrypted until that key is destroyed.
  */
 public final class SealedBytes {
   private final byte[] bytes;

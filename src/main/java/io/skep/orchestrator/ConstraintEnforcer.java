@@ -89,7 +89,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     }
   }
 
-  /** A backup task that has not started is also evicted if its data are now on another node. */
+  /** An unstarted task that backs up a volume is also evicted if that is now on another node. */
   private static boolean isEvicted(SwarmView view, NodeId id, Node node, Task task) {
     return !node.isDrained()
         && task.isRunnable()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of a node's drain, computed from the swarm's state.
  *
- * @param tasks the tasks that were on the node when the drain began, unless already reaped
+ * @param tasks the tasks that were on the node when the drain began, unless since deleted
  */
 public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
   /** Where a task is on its way off the node. */

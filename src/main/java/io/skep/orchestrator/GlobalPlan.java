@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Plans a global service: one task on every eligible node. */
+/** Plans a global service: one task on every eligible node. A slot is one node's tasks. */
 final class GlobalPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
@@ -27,9 +27,8 @@ final class GlobalPlan {
   }
 
   /**
-   * Plans the service, and returns the slots for which later plans may be incremental. Returns none
-   * while a task waits to start on a paused node or to stop on a draining one, so that the next
-   * plan considers all slots again.
+   * Returns the slots for which later plans may be incremental; none while a task waits to start on
+   * a paused node or to stop on a draining one, so that the next plan considers all slots again.
    */
   List<SlotTasks> plan() {
     Set<NodeId> filledNodes = new HashSet<>();

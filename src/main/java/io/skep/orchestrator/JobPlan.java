@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans a job, whose tasks run to completion. Each update starts a new iteration, and removes the
- * tasks of older ones. If a task has failed and may not restart, its slot stays empty.
+ * tasks of older ones. If a task has failed and may not restart, its slot stays empty. Each command
+ * cites the log index of the event that caused it.
  *
  * <p>The older iterations of a scheduled job are its earlier runs. Their tasks are only stopped and
  * left to the {@link TaskReaper}, and a new run waits for them to stop.
@@ -40,7 +41,7 @@ final class JobPlan {
     return !mustWait;
   }
 
-  /** Plans for the given slots, which exclude the first {@code completedSlots} completed ones. */
+  /** Plans for the given slots. The first {@code completedSlots} slots are not among them. */
   void plan(ReplicatedJob job, List<SlotTasks> slots, long completedSlots) {
     long concurrent = orOne(job.maxConcurrent());
     long total = job.totalCompletions() == null ? concurrent : job.totalCompletions();
@@ -85,7 +86,7 @@ final class JobPlan {
             .filter(task -> !task.hasEnded() && restartSupervisor.mustLeave(task))
             .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
       } else {
-        restartSupervisor.reconcile(slot, false);
+        restartSupervisor.reconcile(slot, false); // not start-first
       }
     }
     if (mustWait) {

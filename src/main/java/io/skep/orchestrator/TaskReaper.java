@@ -29,12 +29,13 @@ import java.util.stream.LongStream;
 
 /**
  * Removes tasks that are no longer needed: those with desired state REMOVE once they have ended,
- * and a slot's oldest ended tasks beyond the history limit.
+ * and the oldest ended tasks of a slot (one replica) beyond the history limit. Each command cites
+ * the log index of the event that caused it.
  *
  * <p>Keeps the newest task of each slot, the task whose container the next one {@linkplain
  * SlotContainers reuses}, and all tasks created by an update in progress, because its progress is
- * derived from them. A scheduled job keeps as many runs as the history limit allows, each with its
- * own history.
+ * derived from them. A scheduled job keeps as many runs (revisions) as the history limit allows,
+ * each with its own history.
  */
 public final class TaskReaper implements Planner<ServiceId> {
   private final Limits limits;

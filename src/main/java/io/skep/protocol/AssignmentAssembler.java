@@ -8,16 +8,12 @@ import java.util.Optional;
 
 /** Reassembles a node's task assignments from several frames. Not thread-safe. */
 public final class AssignmentAssembler {
-  /** Far more tasks than an engine can run. */
+  /** Far more tasks than a Docker Engine can run. */
   private static final int MAX_TASKS = 200_000;
 
   private final List<AssignedTask> tasks = new ArrayList<>();
 
-  /**
-   * Adds a part; returns the assignment if this was the last one.
-   *
-   * @throws FrameException if there are too many tasks
-   */
+  /** Returns the assignment after its last part; throws if there are too many tasks. */
   public Optional<Assignments> add(Assign part) {
     tasks.addAll(part.tasks());
     if (tasks.size() > MAX_TASKS) {

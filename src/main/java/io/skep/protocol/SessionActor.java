@@ -5,10 +5,8 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The actor at one end of a session between a manager and an agent.
- *
- * @param start creates the actor, given the sink for its outgoing frames
- * @param wrap converts a connection event into a message of the actor
+ * The actor at one end of a session between a manager and an agent. {@code start} creates it, given
+ * the sink for outgoing frames; {@code wrap} turns a connection event into its message.
  */
 public record SessionActor<M>(
     Function<FrameStream.Out, CompletionStage<ActorRef<M>>> start,

@@ -8,12 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A label over whose values tasks are spread.
- *
- * @param descriptor as in the spec, such as {@code node.labels.zone}
- * @param ofEngine whether it is a label of the engine, not of the node
- */
+/** A node or engine label, such as {@code node.labels.zone}, over whose values tasks are spread. */
 record SpreadLabel(String descriptor, boolean ofEngine, String key) {
   private static final String NODE_LABEL = "node.labels.";
   private static final String ENGINE_LABEL = "engine.labels.";

@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
 /**
- * Adjusts the view's timestamps when the leader's wall clock jumps. Delays are measured by
- * comparing these timestamps with the wall clock, so a delay keeps its length only if both move by
- * the same amount.
+ * Adjusts the timestamps in the swarm's state (the view) when the leader's wall clock jumps. Delays
+ * are measured by comparing these timestamps with the wall clock, so a delay keeps its length only
+ * if both move by the same amount.
  *
  * <p>Each event identifies its clock by {@link Meta#clockOffset}, and the view is shifted to that
  * clock before the event is applied. Schedules and expiry times are not shifted, because they mean
- * a wall-clock time. Any new field from which a delay is measured must be added here.
+ * a wall-clock time. Any new field from which a delay is measured must be added here; the methods
+ * below copy all other fields unchanged.
  */
 public final class ClockShift {
   private final long millis;
@@ -56,7 +57,7 @@ public final class ClockShift {
     };
   }
 
-  /** Whether the event's time and offset come from a leader's clock. */
+  /** Whether a leader's clock dated the event: not for Raft terms, or if its content was erased. */
   public static boolean hasClock(LoggedEvent logged) {
     return logged.kind() != EntityKind.TERM && !(logged.recorded().event() instanceof EmptiedEvent);
   }

@@ -30,7 +30,6 @@ public final class Endpoints {
     return legacy == null ? List.of() : legacy;
   }
 
-  /** Whether the service publishes a port in the routing mesh. */
   public static boolean usesIngress(ServiceSpec spec) {
     return ports(spec).stream().anyMatch(Endpoints::isIngress);
   }

@@ -15,9 +15,7 @@ import org.pcollections.TreePMap;
  * <p>The managers cannot tell when a certificate expires: the validity period may change, external
  * CAs have their own, and clocks differ. So entries do not expire; if there are too many, the
  * oldest is dropped. The limit is higher than the number of nodes that leave a large swarm while a
- * certificate is valid.
- *
- * @param byIndex the nodes by the index of the event that removed them
+ * certificate is valid. {@code byIndex} is keyed by the log index of the removal.
  */
 public record RemovedNodes(PSet<NodeId> all, PSortedMap<Long, NodeId> byIndex) {
   /** This many entries take about 20 MB. */

@@ -18,7 +18,7 @@ import org.apache.pekko.util.ByteString;
 public final class ControlManagerCalls implements ManagerCalls {
   public static final String SESSION_PATH = "/control/v1/session";
 
-  /** The path that logs are sent to, followed by the id of the log request. */
+  /** The path that task logs are sent to, followed by the ID of the log request. */
   public static final String LOGS_PATH = "/control/v1/logs/";
 
   private final ControlClient client;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The routes of the control port. A path is matched segment by segment: {@code {name}} matches one
- * segment, and {@code {name...}}, allowed only at the end, matches all remaining ones.
+ * The routes of the control port, on which nodes call each other. A path is matched by segments:
+ * {@code {name}} matches one, and {@code {name...}}, only at the end, all remaining ones.
  */
 public final class ControlRoutes {
   private final List<Route> routes;
@@ -40,7 +40,6 @@ public final class ControlRoutes {
     return routes.stream().map(Route::name).toList();
   }
 
-  /** A matching route with the values of its path parameters. */
   record Match(Access access, ControlHandler handler, Map<String, String> parameters) {}
 
   Optional<Match> find(String method, String path) {

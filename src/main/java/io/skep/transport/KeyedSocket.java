@@ -5,10 +5,9 @@ import java.net.Socket;
 import javax.net.ssl.ExtendedSSLSession;
 
 /**
- * The raw TCP socket of a control port connection that has stopped using TLS, for bulk data that
- * the caller encrypts in a faster way.
- *
- * @param key 32 bytes exported from the TLS session, which only the two ends know
+ * The raw TCP socket of a connection between nodes that has stopped using TLS, for bulk data that
+ * the caller encrypts in a faster way. The key is 32 bytes exported from the TLS session, which
+ * only the two ends know.
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record KeyedSocket(Socket socket, byte[] key) {

@@ -126,7 +126,7 @@ public final class Relay {
       }
       return;
     }
-    // A platform thread, because a virtual thread that never blocks would starve the sessions.
+    // A platform thread, because a virtual thread that never blocks would starve agent sessions.
     Thread.ofPlatform().daemon().name("skep-relay").start(() -> copy(socket, to, own.copied()));
     CompletableFuture.allOf(own.copied(), other.copied()).join();
   }

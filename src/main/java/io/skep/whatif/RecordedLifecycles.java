@@ -27,8 +27,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the lifecycle of each task in the recorded period: how long its phases took and how it
- * ended. In a what-if replay, the tasks of a slot behave like that slot's recorded tasks, in order.
+ * Records the lifecycle of each task in a past period: how long its phases took and how it ended.
+ * In a what-if replay, the tasks of a slot (replica) behave like its recorded tasks, in order.
  */
 final class RecordedLifecycles implements DryRunSwarm.Listener {
   private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -118,7 +118,6 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
     return status.state() != null && status.state().isTerminal();
   }
 
-  /** Returns the status in a node's report; null for any other event. */
   private static @Nullable TaskStatus reported(LoggedEvent event) {
     return event.recorded().event() instanceof TaskStatusChanged changed
             && event.recorded().meta().principal().kind().equals("node")

@@ -6,11 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A recorded period of the log, split into the input for a what-if replay and what came of it.
- *
- * @param inputs the actions of users and automation, and the state changes of nodes
- * @param lifecycles how long each task's phases took, and how it ended
- * @param statistics the statistics of what actually happened
+ * A recorded period of the log, split into the inputs for a what-if replay (the actions of users
+ * and automation, and the state changes of nodes) and what actually happened.
  */
 record Recording(
     List<ReplayInput> inputs, RecordedLifecycles lifecycles, RunStatistics statistics) {

@@ -16,7 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Lets tasks wait for pinned images, which are in no registry and are copied between nodes, and
  * answers the leader's queries about images. The node never requests an image: the leader sees the
- * waiting task and has the image sent. Thread-safe.
+ * waiting task and has the image sent. {@code KeepImage} asks to retain an image that is present;
+ * its failure, unless empty, says why the image cannot come. Thread-safe.
  */
 public final class AwaitedImages {
   private static final int MAX_ERROR_LENGTH = 1000;
@@ -78,7 +79,7 @@ public final class AwaitedImages {
     return calls.runLong(
         timeout,
         () ->
-            new AgentAnswer.RegistrySaid(
+            new AgentAnswer.RegistrySaid( // the error; empty if a pull would work
                 engine
                     .checkRegistryAccess(request.image(), auth == null ? null : auth.encoded())
                     .map(error -> PlainText.shortened(error, MAX_ERROR_LENGTH))

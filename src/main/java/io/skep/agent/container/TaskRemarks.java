@@ -21,7 +21,6 @@ final class TaskRemarks {
     notReusedNotes.put(task, " (" + TaskStatus.NEW_CONTAINER + reason + ")");
   }
 
-  /** Returns the text to append to the task's status message; empty if there is none. */
   String suffixFor(TaskId task) {
     return cachedImageNotes.getOrDefault(task, "") + notReusedNotes.getOrDefault(task, "");
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds out whether an engine uses user namespaces or SELinux. */
+/** Finds out whether a Docker Engine uses user namespaces or SELinux. */
 final class ConfinementReader {
   /** With userns-remap, the data root ends in {@code UID.GID}; the API shows them nowhere else. */
   private static final Pattern REMAPPED_DATA_ROOT = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");

@@ -73,7 +73,7 @@ record ContainerSwap(EngineApi api, Engine engine) {
         .toList();
   }
 
-  /** Compares a field. All empty values are equal, because their form varies by engine version. */
+  /** Compares a field. Empty values are equal, because their form varies by Docker version. */
   private static boolean differ(JsonNode previous, JsonNode created, String field) {
     JsonNode before = previous.path("HostConfig").path(field);
     JsonNode after = created.path("HostConfig").path(field);

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Exports and imports an engine's images layer by layer, to copy them between nodes. A {@link
- * PinnedImage} is an image without a registry, which nodes store under a special pinned tag. All
- * methods block, and throw {@link EngineException} if the engine refuses or does not respond.
+ * Exports and imports a Docker Engine's images layer by layer, to copy them between nodes. A {@link
+ * PinnedImage} is an image without a registry, which nodes retain under a special tag (the pinned
+ * tag). All methods block, and throw {@link EngineException} if the engine refuses or does not
+ * respond.
  */
 public interface ImageExchange {
   /** A layer as a node stores it, possibly compressed. The digest is that of the stored bytes. */
@@ -24,7 +25,6 @@ public interface ImageExchange {
     OutputStream layer(Layer layer) throws IOException;
   }
 
-  /** An image that can be read. */
   interface Source {
     /** Returns the image config, whose digest is the image's ID. */
     byte[] config();
@@ -48,15 +48,12 @@ public interface ImageExchange {
   /** Resolves an image name; empty if the engine has no such image. */
   Optional<FoundImage> find(String name);
 
-  /** Sets the pinned tag if the engine has the image by name; returns whether the tag exists. */
+  /** Adds the pinned tag if the engine has the image under its name; returns whether it is set. */
   boolean pin(PinnedImage image);
 
-  /** Opens a pinned image. Reads the store's files, which is faster, unless export is forced. */
+  /** Reads the engine's image files directly, which is faster, unless an export is forced. */
   Source open(PinnedImage image, boolean forceExport) throws IOException;
 
-  /**
-   * Starts a load. Fails for another platform, or with {@link InsufficientSpaceException} on a full
-   * disk.
-   */
+  /** Fails for another platform, or with {@link InsufficientSpaceException} on a full disk. */
   Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException;
 }

@@ -23,10 +23,7 @@ final class RemovalGate {
     useRequested = false;
   }
 
-  /**
-   * Claims the image for removal; returns false if a task has requested it since {@link
-   * #beginRemoval}.
-   */
+  /** Claims the image for removal; false if a task has requested it since the removal began. */
   synchronized boolean claim() {
     claimed = !useRequested;
     claimCount += claimed ? 1 : 0;

@@ -39,11 +39,8 @@ public final class LinkChanges {
       ByteBuffer.allocate(4).putShort((short) 49_152).putShort((short) 49_216).array();
 
   /**
-   * A device to create.
-   *
-   * @param mac its MAC address; empty for a random one
-   * @param mtu 0 for the default of its kind
-   * @param pid a process in its namespace; 0 for the namespace of the socket
+   * A device to create, in the network namespace of the process {@code pid}. An empty MAC address
+   * is random, an MTU of 0 the default, and a PID of 0 the namespace of the socket.
    */
   public record NewLink(String name, String mac, int mtu, long pid) {
     public NewLink(String name) {
@@ -92,11 +89,7 @@ public final class LinkChanges {
         data -> data.nested(VETH_INFO_PEER, () -> peer.writeTo(data.raw(ifinfomsg(0, 0, 0)))));
   }
 
-  /**
-   * Creates a VXLAN device with learning off, which sends from the namespace of the socket.
-   *
-   * @param proxy whether it answers ARP from its neighbour table
-   */
+  /** Creates a VXLAN device with learning off, which sends from the namespace of the socket. */
   public static NetlinkRequest addVxlan(NewLink device, Links.Vxlan vxlan, boolean proxy) {
     return add(
         device,

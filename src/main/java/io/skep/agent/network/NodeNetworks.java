@@ -39,13 +39,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The agent's entry point for overlay networks and the routing mesh. Keeps the kernel's settings in
- * line with the managers' state, on one thread that runs the {@link NetworkReconcileLoop}.
+ * line with the managers' state, on one thread that runs the {@link NetworkReconcileLoop}. While no
+ * leader is connected, {@link LeaderlessWatch} detects failed tasks and hosts instead.
  */
 public final class NodeNetworks implements ContainerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
   private static final int MAX_REPORTED_REPAIRS = 20;
 
-  /** How long a reconciliation waits for the engine before it uses the cached containers. */
+  /** How long a round waits for the Docker Engine before it uses the cached containers. */
   private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(1);
 
   private final NodeId self;

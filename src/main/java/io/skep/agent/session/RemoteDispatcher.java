@@ -63,7 +63,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private boolean hasReceived;
   private Frame.Pace pace;
 
-  /** In a standby session, the latest state-bearing frame of each type; otherwise null. */
+  /** In a standby session, the latest frame of each type that carries state; otherwise null. */
   private @Nullable Map<Class<?>, Frame> standbyFrames;
 
   private RemoteDispatcher(
@@ -124,7 +124,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
                         isStandby)));
   }
 
-  /** The agent's end of a connection attempt. Once open, it asks the link for an actor. */
+  /** The agent's end of a connection attempt. Once open, it asks {@link AgentLink} for an actor. */
   static SessionActor<DispatcherMessage> sessionEndpoint(
       ActorSystem<?> system, ActorRef<AgentLink.Message> link, long attempt) {
     return new SessionActor<DispatcherMessage>(
@@ -155,7 +155,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
             NetworksApplied.class,
             it -> send(new Frame.NetworksApplied(it.version(), it.repairs())))
         .onMessage(Answer.class, it -> send(new Frame.Answer(it.id(), it.answer())))
-        .onMessage(Leaving.class, it -> send(new Frame.Leave(true)))
+        .onMessage(Leaving.class, it -> send(new Frame.Leave(true))) // still stopping its tasks
         .onMessage(Leave.class, it -> send(new Frame.Leave(false)))
         .onMessage(Stopping.class, it -> send(new Frame.Stop()))
         .onMessage(LinkEvent.Send.class, it -> send(it.frame()))
@@ -243,6 +243,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role));
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
+      // the gossip group to join
       case Frame.Cell cell -> link.tell(new LinkUpdate.CellReceived(cell));
       case Frame.StandBy _ -> link.tell(new LinkUpdate.StandbyRequested());
       case Frame.Logs request -> logs.open(manager, request);

@@ -12,16 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of the networks that this node's tasks use, so that unused ones can be removed. Not
+ * Tracks the networks that this node's tasks use, so that unused ones can be removed. Not
  * thread-safe; used by the agent's actor only.
  */
 final class NetworksInUse {
   private final Map<TaskId, Set<String>> byTask = new HashMap<>();
 
-  /**
-   * The last result of {@link #inUseIfChanged}. Null forces a cleanup, as at startup, because an
-   * earlier run of the daemon may have left networks behind.
-   */
+  /** Null forces a cleanup, as at startup: an earlier run may have left networks behind. */
   private @Nullable Set<String> lastInUse;
 
   /** Records the networks of a task, replacing those of its last assignment. */

@@ -3,7 +3,7 @@ package io.skep.agent.usage;
 import com.typesafe.config.Config;
 import java.time.Duration;
 
-/** The settings of {@code skep.usage}: whether, and how often, task usage is sampled. */
+/** The {@code skep.usage} settings: whether, and how often, tasks' resource usage is sampled. */
 public record UsageSettings(boolean enabled, Duration interval) {
   public static final UsageSettings OFF = new UsageSettings(false, Duration.ofSeconds(10));
 

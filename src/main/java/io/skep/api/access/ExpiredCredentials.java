@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains that a token or certificate has expired or was revoked. The current policy does not keep
- * such credentials, so this class reads the policy's events, each once. Thread-safe; may read from
- * disk.
+ * Explains that a token or certificate has expired or was revoked. The current access policy does
+ * not keep such credentials, so this class reads the policy's events, each once. Thread-safe; may
+ * read from disk.
  */
 final class ExpiredCredentials {
   private final Map<String, CredentialIssued> issued = new HashMap<>();

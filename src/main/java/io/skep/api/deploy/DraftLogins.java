@@ -17,7 +17,7 @@ final class DraftLogins {
 
   private record CheckedStep(ServiceStep step, List<String> warnings) {}
 
-  /** Queries the registries concurrently; may read from disk. Keeps the draft's fingerprint. */
+  /** Queries the registries concurrently; may read from disk. Changes only logins and warnings. */
   static CompletionStage<Draft> withWorkingLogins(ActiveSwarm swarm, Draft draft) {
     if (!draft.problems().isEmpty()) {
       return CompletableFuture.completedStage(draft);

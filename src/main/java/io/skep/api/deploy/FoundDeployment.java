@@ -49,7 +49,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
                         .formatted(nameOrId)));
   }
 
-  /** Finds a deployment by ID. A prefix works only while the deployment is in the view. */
+  /** Finds a deployment by ID. A prefix works only for recent ones, which are still in memory. */
   public static Optional<FoundDeployment> withId(
       SwarmHistory history, SwarmView view, HistoryVisibility visibility, String nameOrId) {
     Deployments all = view.shared().deployments();

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Forwards requests from this manager to the leader. Thread-safe; never blocks.
  *
- * <p>Only the leader decides on writes, based on its own view. So a follower forwards the whole
- * request instead of the resulting commands.
+ * <p>Only the leader decides on writes, based on its own view (its in-memory swarm state). So a
+ * follower forwards the whole request instead of the resulting commands. Without a leader for some
+ * time, requests fail with {@link io.skep.api.http.ApiException} and Swarm's message.
  */
 public interface LeaderClient {
   /** The client of a swarm with a single manager, which is always the leader. */
@@ -29,22 +30,14 @@ public interface LeaderClient {
       };
 
   /**
-   * Runs the request on the leader.
-   *
-   * @param localHandler handles the request if this manager leads
-   * @return the response, once this manager's view includes the changes it reports. Fails with
-   *     {@link io.skep.api.http.ApiException} and Swarm's message if there is no leader for some
-   *     time
+   * Runs the request on the leader, with the local handler if this manager leads. Completes once
+   * this manager's view includes the changes that the response reports.
    */
   CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler);
 
   /**
    * Handles a read on this manager, once its view includes all changes acknowledged before this
    * call. If the view cannot catch up, the leader answers.
-   *
-   * @param localHandler answers from this manager's view
-   * @return the response; fails with {@link io.skep.api.http.ApiException} and Swarm's message if
-   *     there is no leader for some time, as this manager's data may then be outdated
    */
   default CompletionStage<ApiResponse> read(ApiRequest request, Handler localHandler) {
     return localHandler.handle(request);

@@ -1,6 +1,6 @@
 /**
- * The daemon's services that routes use, and the gate that sends each request to a node that can
- * answer it.
+ * The daemon's components that API routes use, and the gate that sends each request to a node that
+ * can answer it.
  */
 @NullMarked
 package io.skep.api.gate;

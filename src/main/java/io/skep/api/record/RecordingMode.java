@@ -12,7 +12,7 @@ public enum RecordingMode {
   EITHER("either"),
   /** The request reaches into a container: exec, attach, kill or copy. */
   ENTRY("entry"),
-  /** The request starts a one-off task, which the leader records before creating the task. */
+  /** The request is {@code skep run}, which the leader records before it creates the task. */
   RUN("run"),
   /** The response contains keys, tokens or a copy of data. Recorded if the request succeeds. */
   HANDOUT("handout"),
@@ -27,7 +27,6 @@ public enum RecordingMode {
     this.keyword = keyword;
   }
 
-  /** Parses a value of the column; throws {@link IllegalArgumentException} if it is unknown. */
   public static RecordingMode parse(String keyword) {
     return Arrays.stream(values())
         .filter(each -> each.keyword.equals(keyword))

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 public interface PayloadKind<K extends Comparable<K>> {
   EntityKind entityKind();
 
-  /** Whether the API returns the payload. */
+  /** Whether the API returns the payload, that is, the content. */
   boolean showsPayload();
 
   /** The name of the spec's type in Docker's Go code, which appears in error messages. */

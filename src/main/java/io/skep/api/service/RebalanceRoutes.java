@@ -113,7 +113,7 @@ public final class RebalanceRoutes {
                         + LeftData.describe(move.leftBehind()));
           }
         }
-        view = plan.end();
+        view = plan.end(); // the next plan builds on this one
       }
     }
     return ApiResponse.json(200, ApprovalHeader.markIfApprovalNeeded(request, result));

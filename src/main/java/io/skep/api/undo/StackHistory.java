@@ -37,7 +37,6 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
         .toList();
   }
 
-  /** Returns the stack's newest command that matches the filter. */
   Optional<StackCommand> newest(String stack, Predicate<StackCommand> filter) {
     return newest(stack, filter, 0);
   }
@@ -84,10 +83,7 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
         || pageStart.isBefore(found.getFirst().time().minus(StackCommand.MAX_PAUSE));
   }
 
-  /**
-   * Prepends the stack requests of the log page that ends at index {@code until} to {@code found}.
-   * Returns the time of the page's first event.
-   */
+  /** Prepends the requests of the page ending at {@code until}; returns the page's start time. */
   private Instant readPage(long until, Predicate<String> stackFilter, List<StackRequest> found) {
     List<StackRequest> inPage = new ArrayList<>();
     Instant pageStart = Instant.MAX;
@@ -110,7 +106,6 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
     return pageStart;
   }
 
-  /** Returns the spec that the event's object had before the event. */
   private Optional<Record> previousSpec(LoggedEvent event) {
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events

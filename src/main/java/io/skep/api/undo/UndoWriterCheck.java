@@ -27,7 +27,7 @@ final class UndoWriterCheck {
             .filter(step -> step.kind() == EntityKind.SERVICE)
             .map(step -> toServiceStep(step, readable))
             .toList();
-    new SecondWriters(steps, notes, conflicts).check(readable, "");
+    new SecondWriters(steps, notes, conflicts).check(readable, ""); // no stack name
     return new UndoPlan(plan.steps(), conflicts, notes);
   }
 

@@ -42,10 +42,7 @@ import java.util.stream.Stream;
  * those, a better cause is searched in the log.
  */
 final class CauseOfEvent {
-  /**
-   * How close two events must be to count as related, such as a node's return and its report of the
-   * tasks that ended, or an election and the old leader being marked down.
-   */
+  /** The longest time between related events, such as an election and the old leader's outage. */
   private static final Duration RELATED_WITHIN = Duration.ofMinutes(1);
 
   private final EventHistory eventHistory;
@@ -133,7 +130,7 @@ final class CauseOfEvent {
     return event.recorded().meta().cause().value().matches("command:\\S+ skep restore( .*)?");
   }
 
-  /** Whether the event may change which tasks run on the node. */
+  /** Whether the event may change the node's tasks; a re-registration or new routes cannot. */
   static boolean affectsTasks(LoggedEvent event) {
     return switch (event.recorded().event()) {
       case ManagerStatusChanged changed -> false;
@@ -145,7 +142,6 @@ final class CauseOfEvent {
     };
   }
 
-  /** Whether the event reports that a node joined or changed its status. */
   private static boolean isJoinOrStatusChange(LoggedEvent event) {
     Object body = event.recorded().event();
     return body instanceof NodeStatusChanged || body instanceof NodeJoined;
@@ -177,7 +173,6 @@ final class CauseOfEvent {
         .filter(revision -> revision.index() < event.index());
   }
 
-  /** Returns an entity's last matching event before the given event. */
   private Optional<LoggedEvent> lastBefore(
       LoggedEvent event, String persistenceId, Predicate<LoggedEvent> filter) {
     return eventHistory
@@ -291,10 +286,7 @@ final class CauseOfEvent {
     return causes;
   }
 
-  /**
-   * For a task's creation, returns the service change that introduced its spec. Empty for other
-   * events, or if retention has removed that change.
-   */
+  /** Returns the service change that introduced a created task's spec, if still retained. */
   Optional<LoggedEvent> revisionOf(LoggedEvent event) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return Optional.empty();
@@ -305,6 +297,7 @@ final class CauseOfEvent {
         .flatMap(revisions -> revisions.eventOf(task.revision()))
         .map(
             revisionEvent ->
+                // true: compare task specs only
                 RepeatedSpecs.origin(eventHistory, revisionEvent, true).orElse(revisionEvent));
   }
 }

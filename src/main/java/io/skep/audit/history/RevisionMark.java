@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param movesPrevious whether the old spec became the service's previous spec, the rollback target
  */
 record RevisionMark(@Nullable Automatic automatic, @Nullable Kind kind, boolean movesPrevious) {
-  /** Before storage format 3, only the principal identifies an update as automatic. */
+  /** Before version 3 of the storage format, only the principal marks an update as automatic. */
   private static final Map<Principal, Kind> KIND_BY_PRINCIPAL =
       Map.of(
           Principal.system("cron"), Kind.RUN,
           Principal.system("autoscaler"), Kind.SCALING,
           Principal.system("image-tracker"), Kind.IMAGE);
 
-  /** Returns empty if the event creates no revision, or if its content was removed. */
+  /** Returns empty if the event creates no revision (a NOTE update does not), or was erased. */
   static Optional<RevisionMark> of(Recorded<?> recorded) {
     return switch (recorded.event()) {
       case ServiceCreated _, ServiceRolledBack _ -> Optional.of(new RevisionMark(null, null, true));

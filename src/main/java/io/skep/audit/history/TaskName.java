@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed task name as Skep or Docker print it: {@code web.1}, {@code web.HOSTNAME} or {@code
- * web.NODEID}. Container names append the task id; log prefixes append a short task id and
- * {@code @HOSTNAME}.
+ * web.NODEID}. Container names append the task ID; log prefixes append a short task ID and
+ * {@code @HOSTNAME}. The one-off tasks of {@code skep run} have the service name {@code web.run}.
  *
  * @param service the service name; empty if the text is not a task name
  * @param rest the text after the service name and its dot
@@ -17,7 +17,7 @@ record TaskName(String service, String rest) {
   static TaskName of(String text) {
     String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
     int dot = name.indexOf('.');
-    if (dot > 0 && name.startsWith(OneOff.serviceName("") + ".", dot)) {
+    if (dot > 0 && name.startsWith(OneOff.serviceName("") + ".", dot)) { // as in web.run.1
       dot = name.indexOf('.', dot + 1);
     }
     return dot < 1

@@ -75,7 +75,6 @@ final class OutputReplicator {
     notifyAll();
   }
 
-  /** Schedules the replication of a local change. */
   synchronized void changed(ServiceId service) {
     changeCounter++;
     copies.values().forEach(copy -> copy.outOfSync.put(service, changeCounter));
@@ -89,8 +88,7 @@ final class OutputReplicator {
 
   /**
    * Waits until a majority has the local output of a service, and then briefly for the others.
-   *
-   * @return the managers that do not have it; empty if no majority is reached in time
+   * Returns the managers that lack it; empty if no majority is reached in time.
    */
   synchronized Optional<List<NodeId>> awaitReplicated(ServiceId service, Duration timeout) {
     if (!await(
@@ -142,6 +140,7 @@ final class OutputReplicator {
     synchronized (this) {
       Stream.concat(theirs.keySet().stream(), ours.keySet().stream())
           .filter(service -> !Objects.equals(theirs.get(service), ours.get(service)))
+          // 0: before any change
           .forEach(service -> copy.outOfSync.putIfAbsent(new ServiceId(service), 0L));
     }
   }

@@ -33,10 +33,8 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
       Set.of("stop", "kill", "remove", "restart", "pause", "unpause");
 
   /**
-   * Writes records in order, skipping those that are already in the log.
-   *
-   * @param isLocal whether the sending node is the leader itself
-   * @return a stage that fails with {@link Undelivered} if a record was not written
+   * Writes the records that are not in the log yet, in order; the stage fails with {@link
+   * Undelivered} if one was not written.
    */
   public CompletionStage<Void> accept(NodeId node, boolean isLocal, List<RequestRecord> records) {
     if (!view.current().allows(Feature.REQUEST_RECORDS)) {
@@ -49,12 +47,12 @@ public record RecordIntake(LiveView view, Commands commands, InstantSource clock
     return written;
   }
 
-  /** The failure to report while the swarm's data format is too old for request records. */
+  /** The failure to report while the swarm's storage format is too old for request records. */
   public static Undelivered awaitingUpgrade() {
     return new Undelivered("they wait for 'skep upgrade finish'", true);
   }
 
-  /** Returns the entity ID shared by the task's {@link #TASK_ACTIONS} requests; else empty. */
+  /** Returns the persistence entity that stores all {@link #TASK_ACTIONS} on a task; else empty. */
   public static Optional<String> sharedEntity(String action, String task) {
     return TASK_ACTIONS.contains(action) && !task.isEmpty()
         ? Optional.of(RequestServed.entityOf(task))

@@ -18,9 +18,8 @@ public final class LoadMeter implements LoadSource {
   @FunctionalInterface
   public interface Engines {
     /**
-     * Returns the engine's JSON statistics for a task's container, sampled over a second. Blocks.
-     *
-     * @throws IOException with the same message for all tasks of a node
+     * Returns the JSON stats of a task's container, sampled over a second. Blocks. A failure has
+     * the same message for all tasks of a node.
      */
     byte[] statistics(TaskId task) throws IOException;
   }
@@ -28,7 +27,6 @@ public final class LoadMeter implements LoadSource {
   private final Engines engines;
   private final Prometheus prometheus;
 
-  /** {@code prometheus} is the server's URL; empty if none is configured. */
   public LoadMeter(Engines engines, String prometheus) {
     this.engines = engines;
     this.prometheus = new Prometheus(prometheus);

@@ -83,6 +83,7 @@ public final class UndoCommand implements Callable<Integer> {
     // Archived events cannot be undone.
     long after = ArchiveEnd.of(apiClient).map(ArchiveEnd::index).orElse(0L);
     String path =
+        // "commands" selects what users did; "told" adds a readable summary to each event.
         "/skep/v1/events?commands=true&told=true&since="
             + since
             + (after == 0 ? "" : "&after=" + after);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options shared by all commands that connect to the daemon. */
+/** The options shared by all commands that connect to the Skep daemon. */
 public final class ApiClientOptions {
 
   @Option(
@@ -66,11 +66,7 @@ public final class ApiClientOptions {
     return this;
   }
 
-  /**
-   * Uses the Docker context that the command's Compose files name, and fails on a conflict.
-   *
-   * @param name empty if the files name no context
-   */
+  /** Uses the context that the Compose files name (empty for none); fails on a conflict. */
   public void useContextOfFiles(String name) {
     Optional<String> directoryContext = contextName();
     filesContext = name;

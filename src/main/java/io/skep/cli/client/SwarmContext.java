@@ -17,11 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A Docker context created by {@code skep setup}. Docker's clients connect to its first host; the
- * swarm ID and the host list are stored in the context's metadata.
- *
- * @param swarm the ID of the swarm
- * @param hosts at least one, the managers first
+ * A Docker context created by {@code skep setup}. Docker's clients connect to its first host. Its
+ * metadata stores the swarm's ID and the hosts: at least one, the managers first.
  */
 public record SwarmContext(String name, String swarm, List<Host> hosts) {
   private static final String METADATA_KEY = "io.skep";
@@ -29,7 +26,6 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
   /** How many hosts are tried after the first. A swarm seldom has more than seven managers. */
   private static final int MAX_FALLBACK_HOSTS = 6;
 
-  /** A node's SSH address and ID. */
   public record Host(SshAddress address, String node) {}
 
   public SwarmContext {

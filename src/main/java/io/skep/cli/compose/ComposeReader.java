@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Parses a stack's files into a model (a JSON tree) with one of Docker's tools. The tools merge,
  * interpolate and order differently, so {@code docker stack config} reads the stack files that it
- * accepts, and Docker Compose reads all others.
+ * accepts, and Docker Compose reads all others. A fixed format, if present, is not auto-detected.
  */
 final class ComposeReader {
   /** Variables that would change how the Docker CLI itself runs. */

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options and steps (plan, confirm, start, follow) of commands that run a deployment. */
+/**
+ * The options and steps (plan, confirm, start, follow) of commands that run a deployment. A plan's
+ * "operation", if any, is a stop, start or restart of services.
+ */
 public final class RolloutOptions {
   private static final Pattern BLOCKED_MESSAGE =
       Pattern.compile("has the deployment (\\w+) under way");
@@ -154,6 +157,7 @@ public final class RolloutOptions {
       result.put("state", "planned");
       return 0;
     }
+    // Send the plan's fingerprint, so that only the confirmed plan can start.
     body.put("plan", plan.path("plan").asText());
     String id = start(client, target.path(), body, result);
     target.onAccepted().run();

@@ -50,6 +50,7 @@ final class VolumeText {
     return "%s (%s%s)"
         .formatted(
             PlainText.line(node.path("name").asText()),
+            // "presumed": the attachment is only assumed, because the log may have lost events.
             node.path("presumed").asBoolean() ? "presumed" : node.path("phase").asText(),
             tasks.isEmpty() ? "" : ": " + tasks);
   }

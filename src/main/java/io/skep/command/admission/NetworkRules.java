@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Checks that network names and subnets are unique, and that no network in use is removed. */
+/**
+ * Checks that network names and subnets are unique, and that no network in use is removed. A rule
+ * is a set of locks, and a check on the latest swarm state that runs while they are held.
+ */
 public final class NetworkRules {
   private NetworkRules() {}
 
@@ -85,8 +88,8 @@ public final class NetworkRules {
   }
 
   /**
-   * Checks the VXLAN ids and subnets. Uses the Docker engine's messages, because Docker Swarm's
-   * managers have none: they create a network that does not work.
+   * Checks the VXLAN IDs and subnets. Reports as the Docker Engine does (hence the {@code false}),
+   * because Docker Swarm's managers have no such errors: they create a network that does not work.
    */
   private static Optional<Rejection> checkSubnets(SwarmView view, NetworkId id, NetworkSpec spec) {
     Optional<Long> taken =
@@ -162,15 +165,14 @@ public final class NetworkRules {
         .map(task -> new NetworkRejection.InUseByTask(id.value(), task));
   }
 
-  /** Whether one of the attachments refers to this network. */
   static boolean isReferenced(NetworkId id, List<NetworkAttachment> networks, SwarmView view) {
     return networks.stream()
         .anyMatch(each -> id.equals(Endpoints.idOf(each.target(), view.shared())));
   }
 
   /**
-   * Whether a task keeps the network in use. Tasks of a removed service do not, because they are
-   * about to stop. In Docker Swarm they do, which can leave a removed stack's networks behind.
+   * Tasks of a removed service do not count, because they are about to stop. In Docker Swarm they
+   * do, which can leave a removed stack's networks behind.
    */
   private static boolean runsIn(NetworkId id, Task task, SwarmView view) {
     List<NetworkAttachment> networks = task.spec().networks();

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses images that are pinned by ID, which nodes send to each other, in a storage format without
- * that feature. Earlier releases let anybody store such an image name, so the upgrade to the format
- * with the feature is refused while any service has one.
+ * Refuses images that are pinned by ID, which nodes send to each other, while the swarm's storage
+ * format is too old for that feature. Earlier releases let anybody store such an image name, so the
+ * upgrade to a format with the feature is refused while any service has one.
  */
 final class PinnedImageRules {
   private PinnedImageRules() {}
@@ -41,7 +41,7 @@ final class PinnedImageRules {
         .map(
             name ->
                 new SpecFault(
-                    true,
+                    true, // reported by a manager
                     Rejection.Code.FAILED_PRECONDITION,
                     ("service %s names an image that is pinned by its ID (expected: another image"
                             + " in its spec, its previous spec and its tasks)")

@@ -60,7 +60,7 @@ final class AddressExchange implements AutoCloseable {
     connections.tryManagers(ownAddress.givenManagers());
   }
 
-  /** Starts a search or a report in the background if one is due and none is running. */
+  /** Starts a search for the managers, or an address report, if one is due and none is running. */
   void poll() {
     boolean connected = isConnectedToLeader();
     if (connected) {
@@ -80,7 +80,7 @@ final class AddressExchange implements AutoCloseable {
   }
 
   boolean isConnectedToLeader() {
-    return (manager != null && state.get().member())
+    return (manager != null && state.get().member()) // in the Raft group
         ? manager.managers().hasQuorum()
         : connections.errorMessage().isEmpty() && connections.lastReceived().leader() != null;
   }
@@ -105,7 +105,7 @@ final class AddressExchange implements AutoCloseable {
   }
 
   private void report(SwarmState current) throws InterruptedException, IOException {
-    Moved addresses = Moved.to(current);
+    Moved addresses = Moved.to(current); // the request with this node's addresses
     if (manager != null
         && isConnectedToLeader()
         && AddressChangeRoute.isRecorded(manager, current.nodeId(), addresses)) {
@@ -138,7 +138,7 @@ final class AddressExchange implements AutoCloseable {
     }
   }
 
-  /** Records success. Drops the operator's manager addresses once the leader's is stored. */
+  /** Records success. Drops the operator-supplied manager addresses if the leader is known. */
   private void confirm(boolean knowsLeader) throws IOException {
     if (closed) {
       return; // The files may already belong to the next address change.

@@ -50,7 +50,6 @@ final class KnownNetworks {
     return networkState.nodes();
   }
 
-  /** The networks with these IDs, sorted by name. */
   List<OverlayNetwork> networks(Collection<String> ids) {
     return ids.stream()
         .flatMap(id -> Optional.ofNullable(networks.get(id)).stream())
@@ -66,7 +65,6 @@ final class KnownNetworks {
     return findById(networkState.services(), ServiceEndpoint::id, id);
   }
 
-  /** The service that publishes a port in the routing mesh. */
   Optional<ServiceEndpoint> publisher(String protocol, long port) {
     return networkState.services().stream()
         .filter(
@@ -96,7 +94,6 @@ final class KnownNetworks {
         .toList();
   }
 
-  /** Explains why a service has no ready task. */
   String explainNoReadyTask(String service) {
     ServiceId id = new ServiceId(service);
     String name = view.service(id).map(Versioned::value).map(Service::name).orElse(service);
@@ -121,7 +118,7 @@ final class KnownNetworks {
             error);
   }
 
-  /** The short name of a task, such as {@code web.1}. */
+  /** Returns a name such as {@code web.1}, without the task ID. */
   static String name(TaskEndpoint endpoint) {
     return endpoint.service().isEmpty()
         ? endpoint.name()

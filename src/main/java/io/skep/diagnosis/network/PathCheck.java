@@ -44,7 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One check of the network paths between nodes. It has three steps, each sent to all nodes in
- * parallel: listen for probes, send probes, and report whose probes arrived.
+ * parallel: listen for probes ({@link OpenPaths}), send probes ({@link TryPaths}), and report whose
+ * probes arrived ({@link ClosePaths}). A {@link TaskEnd} is a socket at which a task answers
+ * probes.
  */
 final class PathCheck {
   /** Longer than a busy node needs for a step. */
@@ -56,12 +58,7 @@ final class PathCheck {
   private final Map<String, Peer> nodes = new LinkedHashMap<>();
   private final List<NetworkFault> faults = new ArrayList<>();
 
-  /**
-   * The results of a check.
-   *
-   * @param closed the closed ports, each of which is also among the faults
-   * @param brokenPaths the broken paths to tasks that no fault explains
-   */
+  /** The faults include the closed ports, but not the broken paths to tasks. */
   record Findings(
       List<NetworkFault> faults,
       List<PathResults.BlockedPort> closed,
@@ -84,7 +81,7 @@ final class PathCheck {
     return new PathCheck(agents, nodes).run(question, networks, selected);
   }
 
-  /** Returns the networks to check; the background size check skips unused ones. */
+  /** Returns the networks to check. {@link Scope#SIZES}, the MTU check, skips unused ones. */
   static List<OverlayNetwork> networks(SwarmView view, @Nullable Scope scope) {
     SharedObjects shared = view.shared();
     Set<NetworkId> used = new HashSet<>();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * unhealthy until somebody repairs or accepts it.
  *
  * @param code the code for the service's health verdict
- * @param user the service's slot that uses the volume
+ * @param user the slot (one replica of the service) that uses the volume
  * @param remedies the commands that repair or accept it; the one that keeps most data comes last
  */
 public record DataFault(

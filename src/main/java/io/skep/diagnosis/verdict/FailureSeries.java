@@ -19,15 +19,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest run of closely spaced failures of a slot's current spec, as in a crash loop.
+ * The latest series of closely spaced failures of a slot (one replica) with its current spec, as in
+ * a crash loop.
  *
  * <p>Uses both the slot's restart history and its ended tasks, because the history is reset by each
  * revision, even a scaling, and the swarm may retain no ended tasks.
  *
- * @param count the number of failures; at least one
- * @param isComplete false if there may have been earlier ones that the view no longer has
+ * @param isComplete false if there may have been earlier failures that the swarm no longer records
  * @param stableAfter how long a task must run to end the series
- * @param last the last task that failed; null if the view no longer has it
+ * @param last the last task that failed; null if it has been deleted
  */
 record FailureSeries(
     int count,
@@ -41,7 +41,7 @@ record FailureSeries(
   private static final Duration MIN_STABLE_AFTER = Duration.ofMinutes(1);
   private static final Duration EARLY_FAILURE_WINDOW = Duration.ofMinutes(10);
 
-  /** How many recent gaps determine {@link #stableAfter}, because few crash loops are regular. */
+  /** How many recent run times determine {@link #stableAfter}, as few crash loops are regular. */
   private static final int RECENT_GAPS = 5;
 
   static Optional<FailureSeries> of(SwarmView view, Service service, SlotHistory slot) {

@@ -44,7 +44,6 @@ public final class VolumeProblems {
         .toList();
   }
 
-  /** Returns how many volumes have a problem. */
   public static long count(SwarmView view) {
     return view.shared().volumes().all().keySet().stream()
         .filter(id -> !VolumeWaits.problems(view, id).isEmpty())

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class NodeRemedies {
   private NodeRemedies() {}
 
-  /** Returns the commands for the first visible node that does not accept tasks. */
+  /** Returns the commands for the first node that the client may see and that takes no tasks. */
   static Optional<List<String>> ofFirst(WhyContext context, Stream<NodeId> nodes) {
     return nodes
         .flatMap(
@@ -63,7 +63,7 @@ final class NodeRemedies {
               + " out; if it was interrupted, this goes on",
           "skep doctor  # on " + host + ", if it does not come back");
     }
-    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).needsAttention()) {
+    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).needsAttention()) { // 0 tasks
       return List.of("docker node ls  # shows when the change is over");
     }
     if (!node.isReady()) {

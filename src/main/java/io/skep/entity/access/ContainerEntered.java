@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The audit record of a client's access to a container. Terminal input is not recorded. The fields
- * after {@code command} are null before storage format 3.
+ * after {@code command} are null before version 3 of the storage format.
  *
  * @param action exec, attach, copy from, copy to or kill
  * @param container the container's name
- * @param service the id of its service; empty if it belongs to none
+ * @param service the ID of its service; empty if it belongs to none
  * @param command with its arguments; for a copy the path, for a kill the signal
  * @param details such as the user of an exec and the names of its variables, never their values
- * @param task the id of the container's task; empty if it belongs to none
- * @param node the id of the container's node
+ * @param task the ID of the container's task; empty if it belongs to none
+ * @param node the ID of the container's node
  * @param at when the request began
  * @param status the HTTP status; 0 if no response was seen, null if recorded before the request
  */
@@ -39,7 +39,7 @@ public record ContainerEntered(
     return !service.isEmpty() && (service.equals(nameOrId) || container.startsWith(nameOrId + "."));
   }
 
-  /** Whether the container, its task, its slot or its service has this name or id. */
+  /** Whether the container, its service or its task (by an ID prefix) has this name or ID. */
   public boolean concerns(String nameOrId) {
     return container.equals(nameOrId)
         || isOfService(nameOrId)

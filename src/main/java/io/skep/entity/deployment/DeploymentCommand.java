@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Commands to a deployment of a stack. Outdated commands from the leader have no effect. */
 public sealed interface DeploymentCommand {
-  /** Starts the deployment. The admission rules have checked that the stack has no active one. */
+  /** Starts the deployment. The leader has checked that the stack has no active one. */
   record StartDeployment(DeploymentStarted started) implements DeploymentCommand {}
 
   /** Cancels at a user's request. If {@code rollback} is false, also stops a running rollback. */
@@ -17,11 +17,6 @@ public sealed interface DeploymentCommand {
 
   record FailDeployment(DeploymentFailed failure) implements DeploymentCommand {}
 
-  /**
-   * Ends the deployment.
-   *
-   * @param back whether it is the rollback, not the rollout, that has finished
-   * @param discarded see {@link DeploymentEvent.DeploymentEnded#discarded}
-   */
+  /** Ends it. The keys of the discarded secrets and configs (by persistence ID) are destroyed. */
   record EndDeployment(boolean back, List<String> discarded) implements DeploymentCommand {}
 }

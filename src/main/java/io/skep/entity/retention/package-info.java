@@ -1,4 +1,6 @@
-/** The events with which history retention records that it empties or archives old events. */
+/**
+ * The events that record that history retention erases the content of old events or archives them.
+ */
 @NullMarked
 package io.skep.entity.retention;
 

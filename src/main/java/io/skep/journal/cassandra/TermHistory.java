@@ -65,11 +65,7 @@ final class TermHistory {
         .orElse(Long.MAX_VALUE);
   }
 
-  /**
-   * Returns the first run of indexes without a valid row, within inclusive bounds.
-   *
-   * @param positions the keys of the rows in that range, in order
-   */
+  /** Returns the first gap in the valid rows, given their ordered keys within inclusive bounds. */
   Optional<Loss> firstGap(Iterator<LogRowPosition> positions, long from, long to) {
     long next = from;
     while (positions.hasNext()) {
@@ -93,9 +89,7 @@ final class TermHistory {
   }
 
   /**
-   * Returns the valid rows from an index up to the first gap, without a trailing partial write.
-   *
-   * @param rows in order of index and term
+   * Takes rows ordered by index and term; returns the valid ones up to a gap or a partial write.
    */
   List<LogRow> contiguousRows(List<LogRow> rows, long from) {
     var valid = new ArrayList<LogRow>();

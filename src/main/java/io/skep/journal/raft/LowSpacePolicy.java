@@ -3,7 +3,7 @@ package io.skep.journal.raft;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits what a journal may do while its disk is nearly full. The journal gets a small write
+ * Limits what the Raft journal may do while its disk is nearly full. The journal gets a small write
  * allowance, which fits into the preallocated segment of the Raft log, and then stops. The rest of
  * that segment and the {@link DiskReserve} are saved for daemon starts and for cleanup requests
  * (which may free space, such as removing a service), so that neither a crash loop nor a client can
@@ -18,7 +18,7 @@ final class LowSpacePolicy {
   /** Enough to stop and remove a thousand tasks. */
   private static final long CLEANUP_ALLOWANCE_BYTES = 1 << 20;
 
-  /** More than one, because another process may take the space freed for starting the member. */
+  /** Starts of the Raft member. Several, because another process may take the freed space. */
   private static final int MAX_STARTS = 3;
 
   /**
@@ -31,7 +31,7 @@ final class LowSpacePolicy {
   private static final long MAX_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private long allowanceBytes = DEFAULT_ALLOWANCE_BYTES;
-  private long writeLimitBytes = -1;
+  private long writeLimitBytes = -1; // -1 until the next write sets it
   private int startsLeft = MAX_STARTS;
   private long backoffNanos;
   private long offeredAt;

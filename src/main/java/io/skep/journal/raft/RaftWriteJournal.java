@@ -30,7 +30,6 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   private final RaftJournal journal = RaftJournalExtension.get(context().system()).journal();
   private final EntityWrites entities = journal.entities();
 
-  /** Called by Pekko for each configured journal. */
   public RaftWriteJournal() {}
 
   /**

@@ -35,7 +35,6 @@ public record SetupPlan(
   private static final int DEFAULT_MANAGERS = 3;
   private static final long MAX_CLOCK_DIFFERENCE_SECONDS = 30;
 
-  /** How a host gets into the swarm. */
   public enum Entry {
     CREATES,
     JOINS_AS_MANAGER,
@@ -45,15 +44,13 @@ public record SetupPlan(
 
   public record Step(HostFacts host, String address, Entry entry) {}
 
-  /** A service slot whose volumes are on a node, with its {@link DataPolicy#LABEL} value. */
+  /** A slot (one replica) with volumes on a node, and its {@link DataPolicy#LABEL} value. */
   public record SlotData(String slot, String node, String policy) {}
 
   /** An existing swarm, with the labels of its spec. */
   public record Swarm(
       String id, Map<String, String> labels, List<ListedNode> nodes, List<SlotData> data) {
-    /**
-     * Whether {@code skep setup} created this swarm. Other swarms keep their roles and defaults.
-     */
+    /** Only a swarm that {@code skep setup} created has its roles and defaults maintained. */
     public boolean isCreatedBySetup() {
       return labels.containsKey(LABEL);
     }
@@ -93,7 +90,6 @@ public record SetupPlan(
     }
   }
 
-  /** Returns the labels of a new swarm. */
   public Map<String, String> swarmLabels() {
     return Map.of(
         LABEL,
@@ -104,11 +100,7 @@ public record SetupPlan(
         String.valueOf(encrypts));
   }
 
-  /**
-   * Plans the work.
-   *
-   * @param swarm null if none of the hosts is a manager, and no context names one
-   */
+  /** The swarm is null if no host is a manager and no Docker context names one. */
   public static SetupPlan of(Request request, @Nullable Swarm swarm) {
     List<String> notes = new ArrayList<>();
     List<String> refusals = new ArrayList<>(conflicts(request.hosts()));
@@ -273,7 +265,7 @@ public record SetupPlan(
     return problems;
   }
 
-  /** Returns the conflicts between hosts: duplicates, equal host names and clock skew. */
+  /** Returns the conflicts between hosts: equal kernel boot IDs or host names, and clock skew. */
   private static List<String> conflicts(List<HostFacts> hosts) {
     List<String> problems = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {

@@ -5,10 +5,8 @@ import io.skep.model.spec.PortConfig;
 import java.util.List;
 
 /**
- * The addresses of a service.
- *
- * @param virtualIps at most one in each network
- * @param ports the published ports, including those that the swarm assigned
+ * A service's virtual IPs (at most one per network), and its published ports, including those that
+ * the swarm assigned.
  */
 public record ServiceAddresses(List<AllocatedAddress> virtualIps, List<PortConfig> ports) {
   public static final ServiceAddresses NONE = new ServiceAddresses(List.of(), List.of());

@@ -12,25 +12,24 @@ import io.skep.model.ServiceId;
 public record SlotUse(String service, ServiceId serviceId, long slot, String source, Loss loss) {
   public static final long GLOBAL = -1;
 
-  /** How the slot has lost data. The names are persisted. */
+  /** How the slot has lost data, if it has. The names are persisted. */
   public enum Loss {
     NONE,
     /** The slot started on another node, without this volume. */
     LEFT,
-    /** This volume was lost, and the slot's policy let it start with an empty one. */
+    /** This volume was lost, and the slot's data policy let it start with an empty one. */
     STARTED_EMPTY,
-    /** A previous volume of this name, as on another disk, has replaced the latest one. */
+    /** An older volume of this name, such as one on another disk, has replaced the latest. */
     REVERTED,
-    /** An operator let the slot continue without this copy, which may still hold unique data. */
+    /** An operator let the slot go on without this volume, which may still hold unique data. */
     ACCEPTED;
 
-    /** Returns the loss after the slot starts on another node. An unresolved loss is kept. */
+    /** Returns the loss after the slot starts on another node. An unaccepted loss is kept. */
     public Loss afterLeaving() {
       return this == NONE || this == ACCEPTED ? LEFT : this;
     }
   }
 
-  /** Whether both are the same mount of the same slot. */
   public boolean sameAs(SlotUse other) {
     return service.equals(other.service) && slot == other.slot && source.equals(other.source);
   }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * A node's record of an image that it pulled itself, and so may remove in an image cleanup.
  *
  * @param references the names under which it was pulled, in Docker's familiar (short) form
- * @param tagged {@link LocalImage#tagged} after the last pull
+ * @param tagged the Docker Engine's {@code LastTagTime} after the last pull
  * @param pulled when the first pull ended
  * @param used when it was last pulled, or seen in use by a container
  */
@@ -42,7 +42,7 @@ public record PulledImage(
   /** Whether the recorded pulls account for all of the image's tags and digests. */
   public boolean accountsFor(LocalImage image) {
     if (image.isOnlyPinned()) {
-      return true; // Received from another node, or an old build that lost its own tag.
+      return true; // Has only Skep's own tags: from another node, or a build that lost its tag.
     }
     if (image.digests().isEmpty()) {
       // A pull leaves a digest and a load does not, but containerd drops it when the tag moves.

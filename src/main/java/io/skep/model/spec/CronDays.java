@@ -56,7 +56,7 @@ final class CronDays {
     return day -> values.get(day.getDayOfMonth());
   }
 
-  /** Whether day is the Monday to Friday nearest to the target day, within the same month. */
+  /** Whether the day is the working day nearest to the target day, within the same month. */
   private static boolean isNearestWorkingDay(LocalDate day, int targetDay) {
     int shift =
         switch (day.withDayOfMonth(targetDay).getDayOfWeek()) {

@@ -59,7 +59,7 @@ public final class DrainDeadline {
     return new NodeSpec(spec.name(), labels, spec.role(), Availability.DRAIN.toString());
   }
 
-  /** Removes the one-time deadline from the spec, unless the node is still being drained. */
+  /** Removes {@link #ONCE_LABEL} from the spec, unless the node is still being drained. */
   public static NodeSpec withoutStaleDeadline(NodeSpec spec) {
     if (Availability.DRAIN.is(spec.availability())) {
       return spec;

@@ -28,7 +28,6 @@ public record NetworkRequest(
   @DockerJson
   public record ConfigFrom(@Nullable String network) {}
 
-  /** Settings for the allocation of addresses. */
   @DockerJson
   public record Ipam(
       @Nullable String driver,
@@ -60,7 +59,6 @@ public record NetworkRequest(
     return !configOnly && ("overlay".equals(driver) || "swarm".equals(scope) || ingress);
   }
 
-  /** Whether it asks for an overlay network that only exists on one node. */
   public boolean asksForLocalOverlay() {
     return "overlay".equals(driver) && "local".equals(scope);
   }

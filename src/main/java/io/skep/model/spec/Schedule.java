@@ -92,7 +92,6 @@ public final class Schedule {
             label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + problem));
   }
 
-  /** Whether two specs have the same cron and time zone labels. */
   public static boolean isSame(ServiceSpec one, ServiceSpec other) {
     return one.label(LABEL).equals(other.label(LABEL))
         && one.label(ZONE_LABEL).equals(other.label(ZONE_LABEL));

@@ -44,7 +44,7 @@ final class Builtins {
     };
   }
 
-  /** Charges the budget for the string arguments, because comparing costs as much as writing. */
+  /** Charges the size budget for string arguments, because comparing costs as much as writing. */
   private static List<Object> chargeFor(List<Object> arguments, ExpansionBudget budget) {
     for (Object argument : arguments) {
       if (argument instanceof String text) {
@@ -145,10 +145,7 @@ final class Builtins {
     return a.equals(b) ? 0 : 1;
   }
 
-  /**
-   * Implements {@code %s}, {@code %v}, {@code %d}, {@code %q} and {@code %%}. The only flags are a
-   * width and a minus.
-   */
+  /** Implements the verbs s, v, d, q and %. The only flags are a width and a minus. */
   private static Object printf(List<Object> arguments, ExpansionBudget budget) {
     if (arguments.isEmpty()) {
       throw new TemplateException("wrong number of args for printf: want at least 1 got 0");

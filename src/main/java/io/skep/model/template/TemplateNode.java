@@ -4,7 +4,6 @@ import java.util.List;
 
 /** A node in the syntax tree of a Go template. As in Go, "dot" is the current value. */
 sealed interface TemplateNode {
-  /** Literal text. */
   record Literal(String text) implements TemplateNode {}
 
   /** Prints the result of a pipeline. */

@@ -18,7 +18,6 @@ public record ClusterMount(String source, String target, boolean writes) {
 
   private static final String GROUP = "group:";
 
-  /** Returns the cluster mounts in a task spec. */
   public static List<ClusterMount> of(@Nullable TaskSpec spec) {
     ContainerSpec container = spec == null ? null : spec.containerSpec();
     List<Mount> mounts = container == null ? null : container.mounts();

@@ -69,7 +69,9 @@ public final class SharedObjectSteps {
         .toList();
   }
 
-  /** Returns the persistence IDs of absent new payloads, so that their keys are destroyed. */
+  /**
+   * Returns the persistence IDs of new payloads that do not exist, whose keys must be destroyed.
+   */
   static List<String> discarded(SwarmView view, StackChanges changes) {
     return changes.created().stream()
         .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
@@ -81,7 +83,6 @@ public final class SharedObjectSteps {
     return !view.isGone(object.persistenceId());
   }
 
-  /** Returns the secret or config; empty if it does not exist, or the object is of another kind. */
   public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
     return view.shared().payload(object.kind(), object.id());
   }

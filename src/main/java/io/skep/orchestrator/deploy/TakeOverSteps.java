@@ -88,7 +88,6 @@ public record TakeOverSteps(Rollout rollout) {
     return rollout.directionIndex();
   }
 
-  /** Returns the containers that have not finished the phase. */
   List<ContainerStep> pending(Phase phase) {
     return containers(phase).stream().filter(each -> !rollout.isFinished(each.stepName())).toList();
   }
@@ -183,7 +182,7 @@ public record TakeOverSteps(Rollout rollout) {
   }
 
   private boolean wasDone(String step) {
-    return deployment().finishedStep(step, false).isPresent();
+    return deployment().finishedStep(step, false).isPresent(); // false: not in the rollback
   }
 
   private boolean isRollback() {

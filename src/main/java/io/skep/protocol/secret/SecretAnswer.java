@@ -7,7 +7,6 @@ import io.skep.model.spec.fault.SpecFaults;
 public sealed interface SecretAnswer {
   /** The secret's value for one task. It must never be logged or written to disk. */
   record Value(String base64) implements SecretAnswer {
-    /** Omits the content. */
     @Override
     public String toString() {
       return "<value of a secret>";
@@ -15,10 +14,8 @@ public sealed interface SecretAnswer {
   }
 
   /**
-   * The driver returned no value.
-   *
-   * @param reason the rest of a sentence whose subject is the driver, such as {@code is disabled};
-   *     it is stored in the event log, so it must never quote a secret
+   * The driver returned no value. The reason completes a sentence about the driver, such as {@code
+   * is disabled}; it is stored in the event log, so it must never quote a secret.
    */
   record Failure(String reason) implements SecretAnswer {
     public static final Failure MISSING = new Failure("is not installed on the leader");

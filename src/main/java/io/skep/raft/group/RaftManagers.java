@@ -110,7 +110,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   public CompletionStage<Void> add(String id, String address) {
     var add = new MembershipChange.Add(id, address);
     if (leader().filter(self::equals).isEmpty()) {
-      return change(add); // fails, and names the leader
+      return change(add); // fails with an error that names the leader
     }
     // Check before queueing: changes run one at a time, so a new manager behind a firewall would
     // block all others.
@@ -222,7 +222,6 @@ public final class RaftManagers implements Managers, AutoCloseable {
             });
   }
 
-  /** Called when the group has removed this member. */
   public void onRemoved() {
     removed.complete(null);
   }

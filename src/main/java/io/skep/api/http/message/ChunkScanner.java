@@ -43,11 +43,7 @@ final class ChunkScanner {
     return state == State.DONE;
   }
 
-  /**
-   * Moves the buffer's position past the bytes that belong to the body.
-   *
-   * @param data receives the contents of the chunks, without their size lines
-   */
+  /** Consumes the buffer's body bytes, and writes the chunks' contents to {@code data}. */
   void advance(ByteBuffer buffer, ByteOutput data) throws IOException {
     while (buffer.hasRemaining() && state != State.DONE) {
       if (state == State.DATA) {

@@ -8,18 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses the generic resources of a node, as configured for its daemon: {@code KIND=VALUE}. */
+/** Parses the generic resources of a node, as configured for Skep's daemon: {@code KIND=VALUE}. */
 public final class GenericResources {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   private GenericResources() {}
 
   /**
-   * Parses generic resources like Docker's daemon: a number is a count, anything else the name of a
-   * single resource. One item may hold several, separated by commas.
-   *
-   * @throws IllegalArgumentException if an item is invalid or duplicate, or if a kind has both
-   *     counts and names
+   * As in dockerd, a number is a count, and anything else the name of one resource. An item may
+   * hold several, separated by commas. Throws {@link IllegalArgumentException} if one is invalid or
+   * duplicate, or if a kind has both counts and names.
    */
   public static List<GenericResource> parse(List<String> items) {
     List<GenericResource> resources = new ArrayList<>();

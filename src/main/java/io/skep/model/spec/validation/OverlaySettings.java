@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The overlay network settings chosen at {@code swarm init}, with Swarm's defaults and checks.
- *
- * @param pools the address pools that subnets are allocated from; null if only a size was given
- * @param subnetSize the prefix length of the allocated subnets
+ * Subnets with the prefix length {@code subnetSize} are allocated from the pools, which are null if
+ * only a size was given.
  */
 public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, int subnetSize) {
   private static final int DEFAULT_DATA_PATH_PORT = 4789;
@@ -55,6 +54,7 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   }
 
   private static Optional<SpecFault> fault(String message) {
+    // false: as from the Docker Engine
     return Optional.of(new SpecFault(false, Code.UNKNOWN, message));
   }
 }

@@ -30,9 +30,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the permissions for a deployment: those that the equivalent API requests need. */
+/**
+ * Computes the permissions that a planned deployment (a draft) needs: those of the equivalent API
+ * requests. A payload is a secret or a config, and a step is the change to one object.
+ */
 public final class DraftPermissions {
-  /** The permission that {@code docker stop} and {@code docker start} need. */
+  /** Needed to stop and start the Compose containers that a deployment takes over. */
   public static final Action TAKE_OVER_PERMISSION = new Action(Verb.UPDATE, Kind.CONTAINER);
 
   private final SwarmView view;
@@ -43,13 +46,14 @@ public final class DraftPermissions {
   }
 
   /**
-   * Returns the required permissions, each with the name of the object that needs it. The
-   * references must be built from the draft's view.
+   * Maps each required permission to the name of the object that needs it. The references must be
+   * built from the draft's view of the swarm.
    */
   public static Map<Action, String> of(Draft draft, ReferenceResolver references) {
     DraftPermissions all = new DraftPermissions(draft.view());
     StackChanges changes = draft.changes();
-    // Check these first, because the other checks would reveal whether guessed content is right.
+    // Check the secrets and configs whose content was compared first, because the other checks
+    // would reveal whether guessed content is right.
     draft.compared().forEach(object -> all.addExisting(Verb.USE, object));
     changes.networks().forEach(each -> all.addNetwork(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::addPayload);
@@ -65,7 +69,6 @@ public final class DraftPermissions {
     return all.needs;
   }
 
-  /** Returns the permissions needed to read all current services of the stack. */
   public static List<Action> toReadStack(Draft draft) {
     return draft.view().services().values().stream()
         .map(each -> each.value().spec())
@@ -116,7 +119,7 @@ public final class DraftPermissions {
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::listed)
+                .filter(Volume::listed) // those that Docker's API shows
                 .map(Volume::spec)),
         spec.name());
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record ImageFacts(
     Map<NodeId, List<FoundImage>> found, Map<String, List<RegistryResponse>> registries) {
-  /** A registry's response to one node and login; the error is empty if the node can pull. */
+  /** A registry's response to one node's credentials; the error is empty if the node can pull. */
   public record RegistryResponse(NodeId node, String error) {}
 
   public static final ImageFacts NONE = new ImageFacts(Map.of(), Map.of());

@@ -11,7 +11,7 @@ import java.util.Set;
  * @param build the ID in their {@link BuildTag}; empty if they were built under their own names
  * @param buildable the images of services with a build section
  * @param refusals the registry's error for each image that got no digest; empty for no response
- * @param resolves false if only the built images are to be pinned
+ * @param resolves false if only the built images are to be pinned to a digest or an ID
  */
 public record ImageHints(
     Set<String> built,
