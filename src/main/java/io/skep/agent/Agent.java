@@ -46,10 +46,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The actor that runs a node's tasks for the leader. It has one {@code TaskController} per task,
- * reports task states until the managers have stored them, and sends heartbeats. On {@link
- * DispatcherChanged} it registers with the dispatcher, the leader's side of the session. While no
- * manager responds, the tasks keep running. Assignments that are out of order or of an older Raft
- * term are ignored.
+ * reports task states until the managers have stored them, and sends heartbeats with the node's
+ * conditions (problems). On {@link DispatcherChanged} it registers with the dispatcher, the
+ * leader's side of the session. While no manager responds, the tasks keep running. The fence
+ * rejects assignments of an older Raft term; those that are out of order are ignored too.
  */
 public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -57,7 +57,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   /** The node leaves the swarm: stop and remove its tasks, notify the managers, then stop. */
   public record Leave(ActorRef<Done> replyTo) implements AgentMessage {}
 
-  /** The daemon stops for a restart: notify the managers, so that they keep its tasks. */
+  /** The Skep daemon stops for a restart: notify the managers, so that they keep its tasks. */
   public record Stop(ActorRef<Done> replyTo) implements AgentMessage {}
 
   private enum SampleUsage implements AgentMessage {
@@ -67,7 +67,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final String UNREADABLE_LOG_FORMAT =
       "cannot read a stored task, its file was renamed: {}";
 
-  /** Assignments are requested again every this many describe intervals, in case one was lost. */
+  /**
+   * Assignments are requested again at this multiple of the describe interval, in case of a loss.
+   */
   private static final int REFRESH_MULTIPLIER = 6;
 
   private final NodeId node;
@@ -150,7 +152,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       tasks.restore(task);
       processes.restore(task);
       usage.onAssigned(task.task());
-      usage.onStatus(task.task().id(), task.status(), false);
+      usage.onStatus(task.task().id(), task.status(), false); // False: not a new status.
     }
   }
 
@@ -212,7 +214,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
-  /** Rescales the periodic timers to the leader's pace, which is slower in a large swarm. */
+  /** Stretches the periodic timers by the leader's factor ("pace"), which grows with the swarm. */
   private Behavior<AgentMessage> onPaced(Frame.Pace pace) {
     return Behaviors.withTimers(
         timers -> {
@@ -402,8 +404,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   /**
-   * Whether to send heartbeats. A node whose engine stays unreachable stops them and counts as
-   * down, so that its volumes and tasks can move, but not while one of its containers still runs.
+   * Whether to send heartbeats. A node whose Docker Engine stays unreachable stops them and counts
+   * as down, so that its volumes and tasks can move, but not while one of its containers runs.
    */
   private boolean isAlive() {
     return !conditions.isPastEngineGrace() || processes.hasRunningContainer();

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Routes each request from the leader to the part of the agent that handles it, and sends the
- * response. Used by the agent only.
+ * Routes each request from the leader to the part of this node's agent that handles it, and sends
+ * the response. Used by the agent only. A move relocates local volumes to another node.
  */
 record LeaderRequestRouter(
     AgentParts parts,
@@ -35,6 +35,7 @@ record LeaderRequestRouter(
           case AgentQuestion.PullImage request -> tasks.prePull(request);
           case AgentQuestion.AboutMove request when moves != null -> moves.answer(request);
           case AgentQuestion.FindImages request -> steps.awaitedImages().answer(request);
+          // Asks whether this node could pull an image.
           case AgentQuestion.AskRegistry request -> steps.awaitedImages().answer(request);
           case AgentQuestion.KeepImage request -> steps.awaitedImages().answer(request);
           case AgentQuestion.MountVolume request -> mount(request);
@@ -49,6 +50,7 @@ record LeaderRequestRouter(
               moves
                   .protectFromPrune(request.volumes())
                   .thenCompose(_ -> steps.checkVolumes(request));
+          // Deletes the data for a return to Docker Swarm.
           case AgentQuestion.FinishMigration _ -> calls.runUnbounded(this::finishMigration);
           case AgentQuestion.ChangeContainer request -> steps.changeContainer(request);
           case AgentQuestion.Transfer request -> parts.transfers().answer(request);

@@ -97,7 +97,7 @@ final class RestoreEvents {
     return names.stream().sorted().toList();
   }
 
-  /** Cancels the deployments in progress, so that the swarm stays in its restored state. */
+  /** Cancels running deployments without a rollback, so that the swarm stays as restored. */
   void cancelDeployments() {
     Deployments all = past.view().shared().deployments();
     for (DeploymentId id : new TreeSet<>(all.underWay().keySet())) {
@@ -145,7 +145,9 @@ final class RestoreEvents {
     }
   }
 
-  /** Gives the swarm a new root CA and new join tokens. */
+  /**
+   * Gives the swarm a new root CA and new join tokens; without the old keys, turns autolock off.
+   */
   void replaceCa(SecretCipher cipher, RootCa ca, boolean hasOldKeys) {
     // The new root need not be cross-signed, because no node has to switch from the old root.
     RootRotation root =

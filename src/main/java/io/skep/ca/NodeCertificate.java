@@ -1,12 +1,6 @@
 package io.skep.ca;
 
-/**
- * A node's key, certificate and trusted roots.
- *
- * @param key PEM of PKCS #8; a secret
- * @param chain PEM: the node's certificate, followed by the rest of its chain
- * @param trust PEM: the trusted roots, one or more
- */
+/** In PEM: a node's secret key (PKCS #8), its certificate chain (leaf first) and trusted roots. */
 public record NodeCertificate(String key, String chain, String trust) {
   @Override
   public String toString() {

@@ -13,9 +13,10 @@ import java.util.function.UnaryOperator;
  *
  * @param view this manager's view of the swarm's state
  * @param commitIndex the index of the last committed event
- * @param journalProblem why the journal currently accepts no writes; empty if it does
+ * @param journalProblem why the event journal currently accepts no writes; empty if it does
  * @param limits the size and count limits for clients' commands
- * @param stamp adds the clock offset to a command's metadata, see {@link SwarmClock#stamp}
+ * @param stamp adds to a command's metadata the total by which the clock has been corrected, see
+ *     {@link SwarmClock#stamp}
  */
 public record CommandContext(
     LiveView view,

@@ -98,7 +98,7 @@ final class Containers {
         .toList();
   }
 
-  /** Warns of a health check on the service's own name, which covers only healthy tasks. */
+  /** Warns of a health check that calls the service's name, which reaches only healthy tasks. */
   private static void warnOfSelfCheck(Value service) {
     Value test = service.get("healthcheck").get("test");
     Pattern ownHost =

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The command {@code skep restore}. */
+/** {@code skep restore}: creates a new swarm from a backup, an export or a data directory. */
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
@@ -153,8 +153,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
     Instant now = Instant.now();
     PrintWriter err = spec.commandLine().getErr();
-    // A dry run restores into a temporary directory, because only a real restore shows whether the
-    // source is intact.
+    // A dry run restores into a temporary directory, as only that proves the source to be intact.
     Path target = consent.dryRun ? Files.createTempDirectory("skep-restore") : to;
     try (ProgressLine progress = new ProgressLine(err)) {
       SwarmRestore.Request request =

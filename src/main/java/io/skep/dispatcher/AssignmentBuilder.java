@@ -50,7 +50,9 @@ final class AssignmentBuilder {
     this.dependencies = new AssignedDependencies(decrypter);
   }
 
-  /** Returns the node's assignments; those in {@code needPayloads} always include secrets. */
+  /**
+   * Returns the node's assignments; those in {@code needPayloads} always get secrets and configs.
+   */
   List<AssignedTask> all(SwarmView view, NodeId node, List<TaskId> needPayloads) {
     Set<TaskId> forced = Set.copyOf(needPayloads);
     List<AssignedTask> tasks = new ArrayList<>();
@@ -92,7 +94,7 @@ final class AssignmentBuilder {
             task.resources(),
             task.desired(),
             task.status(),
-            entry.desiredIndex(),
+            entry.desiredIndex(), // The event that last changed the desired state.
             registryAuth(view, task),
             dependencies.of(view, task, node, networks, forcePayloads)));
   }
@@ -158,7 +160,6 @@ final class AssignmentBuilder {
     return container == null ? null : container.image();
   }
 
-  /** Adds the swarm's default log driver if the task has none. */
   private static TaskSpec withDefaults(TaskSpec spec, @Nullable Versioned<Cluster> cluster) {
     SwarmSpec swarm = cluster == null ? null : cluster.value().spec();
     TaskDefaults defaults = swarm == null ? null : swarm.taskDefaults();

@@ -21,10 +21,9 @@ import java.util.stream.Stream;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Serializes recorded events as CBOR: an array with the metadata and the event itself.
- *
- * <p>Unknown fields are ignored, so optional fields can be added at any time. Every other change of
- * the format needs a new version and a step in {@link EventMigrations}.
+ * Serializes an event and its metadata as a CBOR array. Unknown fields are ignored, so optional
+ * fields can be added at any time. Every other change of the format needs a new version and a step
+ * in {@link EventMigrations}.
  */
 public final class EventSerializer extends SerializerWithStringManifest {
   /** Stored with every event; must never change. */

@@ -8,11 +8,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the health of one control loop (duty) of the leader for one term. Thread-safe. */
+/** Tracks the health of one of the leader's control loops ("duties") in one term. Thread-safe. */
 public final class DutyReport {
-  /**
-   * This many failures, each within {@link #FAILURE_WINDOW} of the last, mark a duty as failing.
-   */
+  /** This many failures, each within the window of the previous one, mark a duty as failing. */
   private static final int FAILURE_THRESHOLD = 3;
 
   /** Longer than the maximum restart backoff plus the longest interval of any duty. */

@@ -22,9 +22,7 @@ import org.slf4j.LoggerFactory;
  * Detects which nodes are alive, with Pekko Cluster. The leader splits the nodes into small groups
  * and names a seed node for each. Each node runs a separate actor system that joins its group's
  * seed. If the others have removed this node, or it has lost the seed, it restarts that actor
- * system and joins again.
- *
- * <p>Methods return immediately; their work is done on a separate thread.
+ * system and joins again. Methods return immediately; their work is done on a separate thread.
  */
 public final class Gossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -51,13 +49,10 @@ public final class Gossip implements AutoCloseable {
   /**
    * Starts listening. The node is alone until {@link #becomeSeed} or {@link #joinSeed} is called.
    *
-   * @param bind address to listen on; if the port is in use, another one is chosen and a warning is
-   *     logged
+   * @param bind if its port is in use, another is chosen with a warning; throws if none is free
    * @param advertised host at which other nodes reach this one
-   * @param self the node's id, which other nodes see with its membership
    * @param tls has this node's certificate and decides which nodes to trust. Renewed certificates
    *     and removed nodes are respected from the next handshake on
-   * @throws IllegalStateException if no port is available
    */
   public static Gossip start(
       GossipAddress bind, String advertised, NodeId self, SSLContext tls, GossipSettings settings) {
@@ -100,7 +95,7 @@ public final class Gossip implements AutoCloseable {
     return all;
   }
 
-  /** The members of the cluster. A node may have several, if it has restarted. */
+  /** The members of the Pekko cluster. A node that has restarted may appear several times. */
   MembershipView view() {
     return instance.view();
   }
@@ -153,7 +148,7 @@ public final class Gossip implements AutoCloseable {
   }
 
   /**
-   * Called on actor threads. Ignores the argument and publishes the view that is latest by then.
+   * Runs on actor threads. Ignores the argument, and publishes whichever view is latest by then.
    */
   private void onViewChanged(MembershipView view) {
     submit(() -> publish(instance.view()));
@@ -209,8 +204,7 @@ public final class Gossip implements AutoCloseable {
         seedNode.removeStaleMembers(instance);
       }
     } catch (Exception e) {
-      // Retried at the next tick. The port may still have been in use, or Pekko has thrown an
-      // undeclared TimeoutException.
+      // The port may still be in use, or Pekko has thrown an undeclared TimeoutException.
       LOG.warn("gossip: restart failed, will retry", e);
     }
   }

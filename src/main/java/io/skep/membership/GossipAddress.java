@@ -2,16 +2,10 @@ package io.skep.membership;
 
 import org.apache.pekko.actor.Address;
 
-/** The host and port on which a node listens for gossip. */
+/** Where a node listens for gossip: a name or unbracketed address, and a port (0 for any). */
 public record GossipAddress(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
-  /**
-   * Checks the values.
-   *
-   * @param host a name or an address, without brackets
-   * @param port 0 for any free port
-   */
   public GossipAddress {
     if (host.isEmpty() || port < 0 || port > MAX_PORT) {
       throw new IllegalArgumentException(
@@ -19,11 +13,7 @@ public record GossipAddress(String host, int port) {
     }
   }
 
-  /**
-   * Parses host:port, or [address]:port for IPv6.
-   *
-   * @throws IllegalArgumentException if the text has neither form
-   */
+  /** Parses {@code host:port}, or {@code [address]:port} for IPv6; throws for any other text. */
   public static GossipAddress parse(String text) {
     int colon = text.lastIndexOf(':');
     String host = colon < 0 ? "" : text.substring(0, colon);
@@ -40,7 +30,6 @@ public record GossipAddress(String host, int port) {
     return new GossipAddress(host, other);
   }
 
-  /** The host as written in a URI. */
   String uriHost() {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }

@@ -67,9 +67,9 @@ public record ReturnPlan(
   }
 
   /**
-   * Returns the live slot count of each other service whose tasks must be re-created, because its
-   * restart policy would treat the migration's stop as final, or has lost its count of attempts.
-   * Omits a global service that has ended, because any update would start it.
+   * Returns the services outside this plan whose tasks must be re-created, each with its number of
+   * live slots. Their restart policy would treat the migration's stop as final, or has lost its
+   * count of attempts. Omits a global service that has ended, because any update would start it.
    */
   public SortedMap<String, Long> servicesToReset(Inventory saved, Inventory docker) {
     SortedMap<String, Long> slots = new TreeMap<>();
@@ -110,8 +110,6 @@ public record ReturnPlan(
   /**
    * Returns why Docker Swarm would not run a slot on a host, as a clause that follows the host's
    * name; empty if it would.
-   *
-   * @param usedHosts the hosts of the service's earlier slots
    */
   static Optional<String> obstacle(
       ServiceSpec spec, Inventory swarm, String host, Collection<String> usedHosts) {

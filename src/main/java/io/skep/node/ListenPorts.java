@@ -14,13 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports that a node listens on in addition to its control port.
- *
- * <p>With Docker's default control port these are the well-known ports. Nodes on the same address
- * must have different control ports, and then use spare ports. A spare port is also used if a
- * well-known one is taken. The chosen ports are stored.
- *
- * @param bindHost the address to listen on
+ * The Raft and gossip ports of a node, and the address that it binds them to. If the control port
+ * is Docker's default (2377), these are the well-known ports. Nodes on the same address must have
+ * different control ports, and then use spare ports. A spare port is also used if a well-known one
+ * is taken. The chosen ports are stored.
  */
 public record ListenPorts(String bindHost, int raft, int gossip) {
   private static final Logger LOG = LoggerFactory.getLogger(ListenPorts.class);

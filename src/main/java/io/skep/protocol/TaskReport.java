@@ -15,7 +15,7 @@ public record TaskReport(TaskId id, TaskStatus status, long causeIndex) {
   /** How long a transient report may be delayed, to be stored with later ones in one write. */
   public static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
-  /** Whether this is an intermediate state without a process, on which no decision depends. */
+  /** Whether the task is still starting and has no process. No decision depends on such a state. */
   public boolean isTransient(TaskState desired) {
     ContainerStatus container = status.containerStatus();
     TaskState state = status.state();

@@ -2,7 +2,7 @@ package io.skep.scheduler;
 
 import io.skep.entity.node.Node;
 
-/** Accepts nodes that are ready and active. */
+/** A scheduler filter that accepts nodes whose state is ready and whose availability is active. */
 record ReadyFilter() implements Filter {
   @Override
   public String name() {

@@ -25,9 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts the nodes on which one task can get a cluster volume for each of its mounts.
- *
- * @param ignored matches the tasks that will have stopped before this one starts
+ * Accepts the nodes on which a task can get a cluster (CSI) volume for each of its mounts. Uses by
+ * tasks that will have stopped before it starts are {@code ignored}. A slot is a service replica.
  */
 record VolumeFilter(
     VolumeUses uses, Task task, List<ClusterMount> mounts, Predicate<VolumeUses.Use> ignored)
@@ -216,6 +215,7 @@ record VolumeFilter(
     return Optional.ofNullable(why);
   }
 
+  /** Whether the task of this use will be stopped, so that the volume can go to the node. */
   private boolean willYield(VolumeUses.Use use, NodeInfo to) {
     return VolumeMoves.mustLeave(uses.view(), use.task(), task, use.node())
         || (VolumeMoves.mayFollow(uses.view(), use.task(), task, use.node(), to.id())

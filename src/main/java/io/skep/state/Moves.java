@@ -24,10 +24,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The moves of local volumes between nodes: those in progress, and the latest that have ended.
- *
- * <p>A move consists of <i>parts</i>: groups of volumes that move together with the service slots
- * that use them.
+ * The moves of local volumes between nodes: those in progress, and the latest that have ended. A
+ * move consists of parts: groups of volumes that move together with the slots (service replicas)
+ * that use them. A volume's home is the node with its current data. A view is the swarm's state.
  */
 public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Versioned<Move>> ended) {
   static final Moves NONE = new Moves(HashTreePMap.empty(), HashTreePMap.empty());
@@ -38,7 +37,6 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return Optional.ofNullable(underWay.getOrDefault(id, ended.get(id)));
   }
 
-  /** Returns the IDs of all moves, newest first. */
   public List<MoveId> newest() {
     return Stream.concat(underWay.entrySet().stream(), ended.entrySet().stream())
         .sorted(Comparator.comparingLong(each -> -each.getValue().createdIndex()))
@@ -65,7 +63,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
             .filter(it -> it.isActive() && it.spec().equals(requestedSpec))
             .isPresent();
     return view.shared().moves().underWay.entrySet().stream()
-        .filter(each -> each.getValue().value().problem().isEmpty())
+        .filter(each -> each.getValue().value().problem().isEmpty()) // Not aborted.
         .filter(each -> activates && each.getValue().value().spec().drain() != null)
         .filter(each -> each.getValue().value().spec().from().id().equals(node))
         .map(Map.Entry::getKey)
@@ -109,7 +107,6 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .toList();
   }
 
-  /** Whether the task's spec mounts one of the part's volumes, on any node. */
   public static boolean mounts(Task task, Part part) {
     return !Collections.disjoint(LocalVolumes.allDataSources(task.spec()), part.volumes());
   }
@@ -146,7 +143,9 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         Objects.requireNonNullElse(node.status().address(), ""));
   }
 
-  /** Applies a move event. The move's desired index is that of the last order to stop tasks. */
+  /**
+   * Applies a move event. Tasks must stop after {@code DataCopied}, so it is a new desired state.
+   */
   static SwarmView apply(SwarmView view, LoggedEvent logged, MoveEvent event) {
     Moves moves = view.shared().moves();
     MoveId id = new MoveId(logged.id());

@@ -8,8 +8,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Serves the requests of a channel (see {@link ControlSocket}) one at a time, until a handler takes
- * the connection over.
+ * Serves a channel, a TLS connection with length-prefixed messages instead of HTTP, one request at
+ * a time, until a handler sets a continuation that takes the connection over.
  */
 record ChannelServer(
     ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {

@@ -1,10 +1,7 @@
 package io.skep.transport;
 
 /**
- * The address of a manager's control port.
- *
- * @param node the manager's node ID
- * @param address host and port
- * @param leader whether it is the leader, according to the manager that responded
+ * A manager's node ID, the host and port of its control port, and whether it is the leader
+ * according to the manager that responded.
  */
 public record ManagerAddress(String node, String address, boolean leader) {}

@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * The wire format of one pass of an incremental tree copy.
- *
- * <p>The sender starts with the ID of its previous pass. If the receiver does not remember that
- * pass, it responds with a {@link TreeManifest} of its copy. Then come the {@link Step}s, in tree
- * order, and the receiver confirms the pass once everything is on its disk.
+ * The wire format of one pass of an incremental copy of a directory tree. The sender starts with
+ * the ID of its previous pass. If the receiver does not remember that pass, it responds with a
+ * {@link TreeManifest} of its copy. Then come the {@link Step}s, in tree order, and the receiver
+ * confirms the pass once everything is on its disk.
  */
 final class Wire {
   private static final int NAME_MAX = 255;

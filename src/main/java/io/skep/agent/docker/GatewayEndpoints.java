@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 
 /**
  * Connects containers of overlay networks to the gateway network ({@code docker_gwbridge}), their
- * route to the outside, and disconnects them. Each endpoint carries {@link GatewayMasks}, dummy
- * links that hide gateway addresses from DNS. Callers hold the lock of {@link ManagedNetworks},
- * except for {@link #beforeStart}.
+ * route to the outside, and disconnects them. Each endpoint carries masks: dummy {@code --link}
+ * entries that hide gateway addresses from the DNS server of Docker Engine. Callers hold the lock
+ * of {@link ManagedNetworks}, except for {@link #beforeStart}.
  */
 final class GatewayEndpoints {
   /**
-   * The engine mistakes a container with this name prefix for its own endpoint in {@code
+   * Docker Engine mistakes a container with this name prefix for its own endpoint in {@code
    * docker_gwbridge} and disconnects it. Such a container uses the routing mesh's bridge instead.
    */
   private static final String RESERVED_NAME_PREFIX = "gateway_";

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a node's description from the engine's {@code /info}, in the order that Swarm uses. */
+/** Builds a node's description from Docker Engine's {@code /info}, with lists sorted like Swarm. */
 final class NodeReader {
   private static final long NANO_CPUS_PER_CPU = 1_000_000_000L;
   private static final Comparator<PluginDescription> BY_TYPE_AND_NAME =
@@ -48,7 +48,7 @@ final class NodeReader {
         null);
   }
 
-  /** Returns the generic resources. Those declared to the daemon replace the engine's own. */
+  /** Generic resources that are declared to the Skep daemon replace those of Docker Engine. */
   private static @Nullable List<GenericResource> genericResources(
       JsonNode info, List<GenericResource> declared) {
     List<GenericResource> resources =

@@ -1,6 +1,6 @@
 package io.skep.agent.memory;
 
-/** A call that an in-memory engine has received, with the container or image that it targets. */
+/** A call that a fake, in-memory Docker Engine has received, and its target container or image. */
 public record Call(Operation operation, String target) {
   public enum Operation {
     PULL,

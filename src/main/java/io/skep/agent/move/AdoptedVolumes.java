@@ -10,17 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns the anonymous volumes that services have adopted into named ones of the same name, so that
- * {@code docker volume prune} at the engine's own socket skips them. Labels cannot be removed, so
- * the files are parked in a second volume while the original is re-created. That works only while
- * no container refers to the volume, which is also when a prune could delete it. Blocks.
+ * Turns the anonymous volumes that services have adopted (mount by their generated names) into
+ * named ones of the same name, so that {@code docker volume prune} at Docker Engine's own socket
+ * skips them. Labels cannot be removed, so the files are parked in a backup volume while the
+ * original is re-created. That works only while no container refers to the volume, which is also
+ * when a prune could delete it. Blocks.
  */
 record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
+  // With the ID below, identifies the backup volume.
   private static final String PARKED_KIND = "kept";
   private static final String PARKED_TOKEN = "adopted";
 
-  /** Returns the volumes with engine-generated names, except those that a move will change. */
+  /** Returns the volumes with generated names, except those claimed by a move to another node. */
   static List<String> anonymousNames(List<ExpectedVolume> expected) {
     return expected.stream()
         .filter(it -> !it.claimed())
@@ -32,7 +34,7 @@ record AdoptedVolumes(HostVolumes host) {
   /** Makes a volume a named one, or finishes that after a crash. Returns whether it is named. */
   boolean convertToNamed(String name) throws IOException {
     Path idFile = host.volumesRoot().resolve(name).resolve(VolumeFiles.MARK_FILE);
-    byte[] id = null;
+    byte[] id = null; // Skep's ID for the volume, which must survive the re-creation.
     if (host.find(name).filter(it -> it.labels().containsKey(ANONYMOUS_LABEL)).isPresent()
         && host.users(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
       id = Files.exists(idFile) ? Files.readAllBytes(idFile) : null;

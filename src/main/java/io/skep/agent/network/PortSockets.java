@@ -18,7 +18,8 @@ import java.util.Map;
 
 /**
  * Sockets that reserve ports: they are bound but never listen. Each is named {@code
- * PROTOCOL/PORT/ADDRESS}, with an empty address for all. Also runs as a {@link PortHolder}'s child.
+ * PROTOCOL/PORT/ADDRESS}, with an empty address for all. {@link PortHolder} also runs this class as
+ * a child process.
  */
 final class PortSockets implements Closeable {
   private final Map<String, NetworkChannel> held = new HashMap<>();
@@ -39,7 +40,6 @@ final class PortSockets implements Closeable {
     }
   }
 
-  /** Executes one line of commands, and returns the response. */
   String execute(String commands) throws IOException {
     StringBuilder response = new StringBuilder();
     for (String command : commands.split(" ", -1)) {

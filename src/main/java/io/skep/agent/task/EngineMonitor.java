@@ -40,11 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
-
-  /** The retry delay for a volume driver that has not responded yet. */
   private static final Duration DRIVER_RETRY_DELAY = Duration.ofSeconds(2);
 
-  /** How soon the engine is checked after new assignments or after a failed check. */
+  /** How soon the engine is checked after new task assignments or after a failed check. */
   private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
 
   public sealed interface Command {}
@@ -54,7 +52,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   /** Tasks have been assigned: check soon that the engine responds. */
   public record CheckSoon() implements Command {}
 
-  /** Stop and remove a container that belongs to no task, unless a task has renamed it since. */
+  /** Stop and remove the container of this name, which belongs to no task, unless renamed since. */
   record RemoveOrphan(String container) implements Command {}
 
   /** Remove the networks that were created for tasks, except those with these IDs. */
@@ -64,7 +62,6 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
 
   private record Described(NodeDescription description) implements Command {}
 
-  /** The request for the engine's description has completed; {@code failure} is null on success. */
   private record DescribeFinished(@Nullable Throwable failure) implements Command {}
 
   private record Connected() implements Command {}
@@ -248,7 +245,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
     return this;
   }
 
-  /** Uses the queue for long calls, so that a backlog of short ones does not look like a hang. */
+  /** Uses the queue for slow calls, so that a backlog of quick ones does not look like a hang. */
   private Behavior<Command> describe() {
     if (pendingDescribes++ == 0) {
       timers.startSingleTimer(Tick.HUNG, AgentSettings.ENGINE_HANG_TIMEOUT);

@@ -3,12 +3,12 @@ package io.skep.agent.transfer;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The connection between two nodes in a transfer. One thread may read while another writes. */
+/** The connection for an image or volume transfer between nodes. One thread may read, one write. */
 public interface Link {
-  /** The data from the other node; ends when that node's {@link Carrier} has returned. */
+  /** The data from the other node; ends when its sending or receiving {@link Carrier} returns. */
   InputStream in();
 
-  /** The buffered output to the other node; flushed when this node's carrier returns. */
+  /** The buffered output to the other node; flushed when this node's {@link Carrier} returns. */
   OutputStream out();
 
   /** Reports progress in bytes; the total is 0 while it is unknown. */

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The recent CPU and memory usage of each service slot on this node. The tasks of a slot share one
- * ring buffer, so that a crash loop takes no more memory than a long-running task. A tick is a time
- * divided by the sampling interval. Thread-safe.
+ * The recent CPU and memory usage of each service slot (replica) on this node. The tasks of a slot
+ * share one ring buffer, so that a crash loop takes no more memory than a long-running task. A tick
+ * is a time divided by the sampling interval. Thread-safe.
  */
 final class UsageHistory {
   /** Each slot takes 6 kB. */
@@ -54,10 +54,8 @@ final class UsageHistory {
   }
 
   /**
-   * Builds the response to a manager's usage query.
-   *
-   * @param now this node's time in milliseconds; if the manager's differs by whole intervals, the
-   *     samples are shifted to match
+   * Answers a manager's query, with a series per slot, or per service if it asks for 0 slots. If
+   * its clock differs from this node's by whole intervals, the samples are shifted to match.
    */
   synchronized UsageReport report(AgentQuestion.ReadUsage query, long now) {
     long end = query.end() + (now - query.now()) / interval * interval;

@@ -9,7 +9,7 @@ import java.util.List;
 final class UsageRing {
   static final int TICKS = 720;
 
-  /** In cores; NaN marks a tick without a sample. */
+  /** NaN marks a tick without a sample. */
   private final float[] cpu = new float[TICKS];
 
   private final float[] memoryBytes = new float[TICKS];
@@ -54,10 +54,8 @@ final class UsageRing {
   }
 
   /**
-   * Downsamples to {@code count} steps with the average CPU and peak memory of each, or -1 without
-   * samples. A tick's sample covers the interval before it. All times are in milliseconds.
-   *
-   * @param end the end of the last step
+   * Returns the average CPU and peak memory of each of {@code count} consecutive time steps, or -1
+   * without samples. A tick's sample covers the interval before it.
    */
   UsageReport.Points points(long interval, long end, long step, int count) {
     List<Long> microCpus = new ArrayList<>();

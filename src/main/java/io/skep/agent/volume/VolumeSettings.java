@@ -7,16 +7,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The settings of {@code skep.volumes}.
- *
- * @param drivers the sockets of CSI drivers that are not engine plugins, by driver name
- * @param folder the directory in which those drivers mount their volumes
+ * The settings of {@code skep.volumes}: the sockets of CSI drivers that are not Docker Engine
+ * plugins, by driver name, and the directory in which those drivers mount their volumes.
  */
 public record VolumeSettings(Map<String, Path> drivers, Path folder) {
   private static final Pattern ENTRY =
       Pattern.compile("([a-zA-Z0-9][a-zA-Z0-9_.-]*)=(?:unix://)?(/[^\\x00]+)");
 
-  /** Parses the settings; an invalid value causes an {@link IllegalArgumentException}. */
   public static VolumeSettings of(Config config) {
     Map<String, Path> drivers = new TreeMap<>();
     for (String entry : config.getStringList("skep.volumes.drivers")) {

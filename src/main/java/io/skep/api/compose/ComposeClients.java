@@ -18,16 +18,17 @@ import java.util.function.Supplier;
 
 /**
  * Intercepts the requests of Docker Compose that concern a stack. A Compose project with the name
- * of a stack is treated as that stack. Methods block.
+ * of a stack is treated as that stack, unless an upgraded swarm keeps the default behavior of an
+ * older release (see {@code defaultsVersion}). Methods block.
  */
 public record ComposeClients(NodeEngines engines, EngineProxy engine) {
   /** The {@code User-Agent} prefix of Compose 2 and later, as a plugin or standalone. */
   private static final String USER_AGENT_PREFIX = "compose/";
 
-  /** Compose 1's prefix. It is shown no tasks, because it reads labels by inspecting containers. */
+  /** Compose 1 is shown no tasks, because it reads labels by inspecting containers. */
   private static final String V1_USER_AGENT_PREFIX = "docker-compose/";
 
-  /** Whether the client is Compose 2 or later, and the swarm's defaults show it stacks. */
+  /** Whether the client is Compose 2 or later, and the swarm shows stacks to Compose. */
   static boolean seesStacks(Headers headers, int defaultsVersion) {
     return isFrom(USER_AGENT_PREFIX, headers, defaultsVersion);
   }

@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a manager check its state against the leader's, by a digest of the view at an index. */
+/** Lets a manager compare a hash of its swarm state ("view") at a log index with the leader's. */
 public final class ViewDigests {
   private static final Logger LOG = LoggerFactory.getLogger(ViewDigests.class);
   private static final String PATH = "/control/v1/view-digest/";
@@ -54,11 +54,7 @@ public final class ViewDigests {
         () -> ControlJson.ok(ViewDigest.of(history.viewBefore(view, index + 1))), diskExecutor);
   }
 
-  /**
-   * Fetches the leader's digest; blocks. Returns empty if the leader does not respond.
-   *
-   * @param leader supplies its address; empty if this manager leads or knows no leader
-   */
+  /** Fetches the leader's digest; blocks. Empty without a leader's address or a response. */
   public static Optional<ViewDigest> ofLeader(
       ControlClient client, Supplier<Optional<InetSocketAddress>> leader, long index) {
     return leader

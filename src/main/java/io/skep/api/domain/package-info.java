@@ -1,4 +1,4 @@
-/** The route that lists the domains of services. */
+/** The API route that lists the domain names of services. */
 @NullMarked
 package io.skep.api.domain;
 

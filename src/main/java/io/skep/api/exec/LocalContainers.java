@@ -20,11 +20,10 @@ import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads containers from this host's engine. Methods block. If the engine does not respond, results
- * are empty, and the client's own request then gets the error.
+ * Reads containers from this host's Docker Engine. Methods block. If it does not respond, results
+ * are empty, and the API client's own request then gets the error.
  */
 public record LocalContainers(PassThrough engine) {
-  /** Returns the container that the engine finds by this name or ID. */
   public Optional<HostContainer> find(String nameOrId) {
     JsonNode found = read("/containers/" + UrlText.encode(nameOrId) + "/json");
     return found.has("Id")
@@ -55,7 +54,6 @@ public record LocalContainers(PassThrough engine) {
     return new HostTasks(withLabel("com.docker.swarm.task"));
   }
 
-  /** Parses an entry of {@code GET /containers/json}. */
   public static HostContainer fromListEntry(JsonNode entry) {
     return new HostContainer(
         entry.path("Id").asText(),

@@ -17,13 +17,7 @@ final class LeaderWaitBudget {
   private boolean leaderMissing = true;
   private long missingSinceNanos;
 
-  /**
-   * Creates a budget; the time runs until a leader is known.
-   *
-   * @param hasLeader whether there is a known leader with a majority
-   * @param timeout the maximum time without a leader
-   * @param nanoClock a clock like {@link System#nanoTime()}
-   */
+  /** Starts the timeout. {@code hasLeader} tells whether a leader with a majority is known. */
   LeaderWaitBudget(BooleanSupplier hasLeader, Duration timeout, LongSupplier nanoClock) {
     this.hasLeader = hasLeader;
     this.timeout = timeout.toNanos();

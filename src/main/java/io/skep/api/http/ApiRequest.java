@@ -15,11 +15,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed request.
+ * A parsed HTTP request to the daemon's API.
  *
  * @param id unique within one run of the daemon; recorded as the cause of resulting events
  * @param principal the client: the user behind a unix socket, or the address of a TCP client
- * @param receivedAt when the request had been read
  * @param version the API version of the response, {@link ApiVersion#MAXIMUM} if the path has none
  * @param versioned whether the path has a version
  * @param method in upper case
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param body the complete body, limited in size; empty if there is none
  * @param clientLeft whether the client has disconnected; long-running handlers poll it
  * @param readRights the rights that decide which objects the response may include
- * @param attachment null if the access filter has attached nothing, or ran on another manager
+ * @param attachment null if the authorization filter has attached nothing, or ran on another
+ *     manager
  */
 public record ApiRequest(
     String id,
@@ -47,7 +47,7 @@ public record ApiRequest(
     BooleanSupplier clientLeft,
     Rights readRights,
     @Nullable Attachment attachment) {
-  /** Work that the access filter has done, and that a handler in the same daemon can reuse. */
+  /** Work that the authorization filter has done, which a handler in the same daemon can reuse. */
   public interface Attachment {}
 
   /** Creates a request with full read rights whose client never disconnects. */
@@ -94,7 +94,6 @@ public record ApiRequest(
     return with(id, rawQuery, other, readRights);
   }
 
-  /** Returns the same request with another query, given without the question mark. */
   public ApiRequest withRawQuery(String other) {
     return with(id, other, body, readRights);
   }
@@ -131,9 +130,7 @@ public record ApiRequest(
   }
 
   /**
-   * Returns a part of the path by its name in the route's pattern.
-   *
-   * @throws IllegalArgumentException if the pattern has no such name
+   * Returns the part of the path with this name in the route's pattern; throws if there is none.
    */
   public String variable(String name) {
     String value = variables.get(name);
@@ -144,27 +141,20 @@ public record ApiRequest(
     return value;
   }
 
-  /**
-   * Parses the body as JSON.
-   *
-   * @throws ApiException 400 with the engine's message if it is empty or not JSON
-   */
+  /** Parses the body. An empty or invalid one causes a 400 with Docker Engine's message. */
   public JsonNode json() {
     return JsonBody.read(body);
   }
 
-  /** Parses a body that is optional; an empty one counts as an object without fields. */
   public JsonNode jsonOrEmpty() {
     return body.isEmpty() ? Json.object() : json();
   }
 
   /**
-   * Parses the {@code filters} parameter, in either of the forms that clients send, to names and
-   * values.
+   * Parses the {@code filters} parameter, in either of Docker's two JSON forms.
    *
-   * @param errorStatus status for a malformed parameter: the engine sends 400 for services, 500 for
-   *     tasks, nodes and events
-   * @throws ApiException if the parameter is malformed
+   * @param errorStatus the status of the {@link ApiException} for a malformed parameter: Docker
+   *     Engine sends 400 for services, 500 for tasks, nodes and events
    */
   public Map<String, List<String>> filters(int errorStatus) {
     return Filters.parse(query.text("filters"), errorStatus);

@@ -15,16 +15,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Reads the complete body of one request, within the size limits.
- *
- * @param memory the client's memory reservation, which grows as the body arrives
- */
+/** Reads a request's whole body within the size limits, reserving memory for it as it arrives. */
 record RequestBody(Limits limits, ClientQuotas.Reservation memory) {
   private static final int TOO_LARGE = 413;
   private static final int INITIAL_BUFFER_BYTES = 4096;
 
-  /** Each byte is in memory four times: raw, in a JSON tree, in a record and in an event. */
+  /** Each byte is in memory four times: raw, in a JSON tree, in a Java record and in an event. */
   private static final long MEMORY_PER_BYTE = 4;
 
   /** The memory that a JSON value takes in a tree and in a record, besides its text. */

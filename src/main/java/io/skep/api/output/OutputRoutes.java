@@ -98,7 +98,7 @@ public final class OutputRoutes {
         .put("revision", failure.revision())
         .put("time", failure.time().toString())
         .put("error", failure.error())
-        .put("first", entry.first());
+        .put("first", entry.first()); // Whether it began a series of failures.
     ArrayNode lines = json.putArray("lines");
     for (TaskOutput.Line line : output.lines()) {
       lines
@@ -107,6 +107,7 @@ public final class OutputRoutes {
           .put("stream", line.stderr() ? "stderr" : "stdout")
           .put("text", line.text());
     }
+    // "cut": earlier lines are omitted. "note": why there is no output.
     json.put("cut", output.cut())
         .put("healthCheck", output.healthCheck())
         .put("note", output.note());

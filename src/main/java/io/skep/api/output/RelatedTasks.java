@@ -33,7 +33,7 @@ public final class RelatedTasks {
    * the chain is about a service or a task.
    *
    * @param chain not empty; the event being explained comes first
-   * @param viewBefore returns the swarm's state just before the event with a given index
+   * @param viewBefore returns the swarm's state just before the event with a given log index
    */
   public static void addTo(
       ObjectNode response,

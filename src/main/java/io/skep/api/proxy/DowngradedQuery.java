@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Rejects or translates query parameters that an older engine would ignore. Otherwise the engine
+ * Rejects or translates query parameters that an older Docker Engine would ignore. Otherwise it
  * would load, show or remove all platforms of an image instead of one, or prune the whole build
  * cache instead of a part.
  */

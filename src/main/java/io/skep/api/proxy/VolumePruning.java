@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Prunes volumes. Since API 1.42, named volumes are kept unless {@code all} is set. The volumes are
- * removed one by one if the engine is older than that, or if services need some of them.
+ * Handles {@code docker volume prune}. Since API 1.42, named volumes are kept unless {@code all} is
+ * set. Removes volumes one by one if Docker Engine is older, or if services need some of them.
  */
 final class VolumePruning implements Handler {
 
@@ -39,6 +39,7 @@ final class VolumePruning implements Handler {
 
   private final EngineProxy engineProxy;
 
+  // Its argument is whether the prune includes named volumes.
   private final Function<Boolean, CompletionStage<SparedVolumes>> neededVolumes;
 
   VolumePruning(

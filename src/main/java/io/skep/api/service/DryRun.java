@@ -140,7 +140,7 @@ public final class DryRun {
     json.set("changes", SpecDiff.of(from, to));
     if (old != null) {
       List<Difference> differences = Differences.of(masking, view).between(from, to);
-      json.put("told", Difference.summary(differences));
+      json.put("told", Difference.summary(differences)); // The changes in one line, for people.
       json.set("differences", Difference.json(differences));
     }
     json.set("moves", moves());
@@ -152,7 +152,7 @@ public final class DryRun {
       json.put("updateStatus", status.state());
     }
     json.put("seconds", seconds(outcome.duration()));
-    json.put("whole", outcome.converged());
+    json.put("whole", outcome.converged()); // False if the simulation was cut short.
     boolean promotes =
         after.canaries() != null
             && !after.awaitsPromotion()
@@ -173,7 +173,7 @@ public final class DryRun {
     for (Forecast.Action move : outcome.actions()) {
       ObjectNode json = array.addObject();
       boolean start = move.kind() == Forecast.Action.Kind.START;
-      json.put("after", seconds(move.after()));
+      json.put("after", seconds(move.after())); // Since the change.
       json.put("action", start ? "start" : "stop");
       json.put("slot", move.slot());
       if (move.canary()) {

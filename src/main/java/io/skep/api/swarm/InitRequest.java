@@ -6,7 +6,7 @@ import io.skep.model.spec.swarm.SwarmSpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code POST /swarm/init}. */
+/** The body of {@code POST /swarm/init}. A migration presets ID, CA and tokens in the identity. */
 @DockerJson
 record InitRequest(
     @Nullable String listenAddr,

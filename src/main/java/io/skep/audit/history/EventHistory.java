@@ -30,7 +30,7 @@ public final class EventHistory implements StoredEvents {
     this.abortCheck = abortCheck;
   }
 
-  /** Returns a view that runs a check before each read. The check aborts the read by throwing. */
+  /** Returns a copy that runs a check before each read. The check aborts the read by throwing. */
   public EventHistory checkedBy(Runnable newCheck) {
     return new EventHistory(log, reader, newCheck);
   }
@@ -40,18 +40,14 @@ public final class EventHistory implements StoredEvents {
     return log.get(index).map(LoggedEvents::of);
   }
 
-  /** Returns at most {@code limit} events after an index, in order. */
   public List<LoggedEvent> after(long index, int limit) {
     abortCheck.run();
     return reader.read(log.read(index, limit));
   }
 
   /**
-   * Passes the selected events of an index range to a consumer, in order. Only the selected events
-   * are deserialized, which is the expensive step.
-   *
-   * @param after exclusive
-   * @param last inclusive
+   * Passes the selected events after {@code after}, up to and including {@code last}, to a
+   * consumer, in order. Only the selected events are deserialized, which is the expensive step.
    */
   public void forEach(
       long after, long last, Predicate<StoredEvent> selected, Consumer<LoggedEvent> consumer) {
@@ -109,7 +105,6 @@ public final class EventHistory implements StoredEvents {
     }.checkedBy(abortCheck);
   }
 
-  /** Returns the last event of an entity; empty if it has none. */
   Optional<LoggedEvent> last(String persistenceId) {
     EntityEvents events = eventsOf(persistenceId);
     long last = events.lastSequenceNr();

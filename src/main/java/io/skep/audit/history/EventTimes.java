@@ -10,12 +10,10 @@ public final class EventTimes {
   private EventTimes() {}
 
   /**
-   * Returns the index of the last event at or before a time. If a clock was set back around that
-   * time, the result is one of the events near it.
+   * Returns the index of the last event at or before a time; 0 if all are later. If a clock was set
+   * back around that time, the result is one of the events near it.
    *
    * @param history returns one or more events after an index; none at the end of the log
-   * @param last the index of the last event
-   * @return 0 if all events are later
    */
   public static long lastIndexAt(LongFunction<List<LoggedEvent>> history, long last, Instant time) {
     long low = 0;

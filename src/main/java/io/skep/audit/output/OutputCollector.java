@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Fetches the output of failed tasks from their nodes, for the duration of one leader term. Each
- * service with failing tasks gets a thread, which writes at most once a second and skips failures
- * that are too old to be stored. Thread-safe.
+ * Fetches the last log lines of failed tasks from their nodes, for one leader term. Each service
+ * with failing tasks gets a thread, which writes at most once a second and skips failures that are
+ * too old to be stored. Thread-safe.
  */
 final class OutputCollector {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
@@ -67,9 +67,9 @@ final class OutputCollector {
           .start(() -> collect(service));
     }
     failures.put(failure, 0);
+    // Drop the second oldest, because the oldest may be the first failure of a crash loop.
     if (failures.size() > KeptOutput.MAX_LATEST + 1) {
-      failures.remove(
-          failures.lowerKey(failures.lastKey())); // Keeps the oldest, which may begin a series.
+      failures.remove(failures.lowerKey(failures.lastKey()));
     }
   }
 

@@ -3,11 +3,6 @@ package io.skep.audit.proof;
 /** Looks up the hashes of a stored Merkle tree. */
 @FunctionalInterface
 public interface SubtreeHashes {
-  /**
-   * The hash of a complete subtree.
-   *
-   * @param height 0 for a leaf
-   * @param index of the subtree among those of its height, from 0
-   */
+  /** The hash of the complete subtree with this 0-based index among those of a height (leaf: 0). */
   Hash hash(int height, long index);
 }

@@ -5,10 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * The address of a tile within one level of a Merkle tree, as in C2SP {@code tlog-tiles}. A tile
- * has the hashes of 256 subtrees of equal height, or fewer at the right edge of the tree.
- *
- * @param index of the tile among those of its level, from 0
- * @param width how many hashes it has, 1 to 256
+ * has the hashes of {@code width} subtrees of equal height: 256, or fewer at the tree's right edge.
  */
 public record TilePath(long index, int width) {
   /** How many levels of the binary tree a tile spans. */
@@ -27,11 +24,7 @@ public record TilePath(long index, int width) {
     }
   }
 
-  /**
-   * Parses the end of a tile's URL path, such as {@code x001/234} or {@code x001/234.p/17}.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
+  /** Parses the end of a tile's URL path, such as {@code x001/234.p/17}; throws if malformed. */
   public static TilePath parse(String path) {
     Matcher parts = PATH.matcher(path);
     if (parts.matches()) {

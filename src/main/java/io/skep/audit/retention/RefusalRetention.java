@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes the content of the events of refused commands beyond the age or count limit. The swarm's
- * state does not depend on them, so past states can still be restored. Blocks, and is used by one
- * thread.
+ * Erases the payloads of refusals (the events that record refused commands) beyond the age or count
+ * limit. The swarm's state does not depend on them, so past states can still be restored. Blocks,
+ * and is used by one thread.
  */
 final class RefusalRetention {
   private static final int PAGE_SIZE = 1_000;
@@ -28,7 +28,7 @@ final class RefusalRetention {
   private final InstantSource clock;
   private final Throttle throttle;
 
-  /** The indexes of the refusals that still have their content, oldest first. */
+  /** The log indexes of the refusals that still have their payload, oldest first. */
   private final Deque<Long> retained = new ArrayDeque<>();
 
   private long lastReadIndex;
@@ -42,7 +42,7 @@ final class RefusalRetention {
     this.throttle = throttle;
   }
 
-  /** Reads the new events (all, on the first call) and empties the excess refusals. */
+  /** Reads the new events (all, on the first call) and erases the excess refusals' payloads. */
   void trim() {
     for (List<StoredEvent> page = nextPage(); !page.isEmpty(); page = nextPage()) {
       for (StoredEvent event : page) {

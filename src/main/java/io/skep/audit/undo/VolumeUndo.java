@@ -32,7 +32,7 @@ final class VolumeUndo {
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final SwarmView view;
-  private final SwarmView readable;
+  private final SwarmView readable; // Only the objects that the client may read.
 
   VolumeUndo(SwarmView view, SwarmView readable) {
     this.view = view;
@@ -108,7 +108,7 @@ final class VolumeUndo {
     } else if (!current.availability().equals(changed.availability())) {
       conflicts.add(subject + " has another availability since");
     } else if (current.suspended()) {
-      // Any update would resume the suspended volume.
+      // Any update would resume a volume that is suspended, as all are after a restore.
       conflicts.add(new VolumeRejection.Suspended(old.name()).message());
     } else {
       steps.add(

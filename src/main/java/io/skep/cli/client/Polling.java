@@ -7,8 +7,6 @@ import java.util.Set;
 /** Polls the daemon for the progress of an operation, and retries through a leader failover. */
 public final class Polling {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-  /** The limit for consecutive transient failures. */
   private static final int MAX_FAILURES = 120;
 
   /** Status 0 means that there was no response. */

@@ -29,10 +29,8 @@ final class ClusterSpecs {
   }
 
   /**
-   * Restores the unknown keys, which the Docker CLI drops like keys without a value. A misspelt key
-   * must be refused, because a volume cannot be changed afterwards.
-   *
-   * @param written the top-level volumes as written in the files
+   * Restores the unknown keys, which the Docker CLI drops as it drops keys without a value. A
+   * misspelt key must be refused, because a volume cannot be changed afterwards.
    */
   static void restore(Map<String, JsonNode> written, ObjectNode model) {
     written.forEach(
@@ -57,7 +55,7 @@ final class ClusterSpecs {
           (key, value) -> {
             if (!KNOWN_KEYS.matcher(key).matches() && !key.equals("<<")) {
               object.putIfAbsent(key, value);
-            } else if (!key.equals("segments")) {
+            } else if (!key.equals("segments")) { // The keys within segments are free-form.
               restore(value, object.path(key));
             }
           });

@@ -56,19 +56,19 @@ public final class ComposeOptions {
 
   private Consumer<String> onContext = _ -> {};
 
-  /** Sets a listener for the files' Docker context (or ""), called before any request. */
+  /**
+   * Sets a listener for the Docker context that the files name (or ""); runs before any request.
+   */
   public ComposeOptions onContext(Consumer<String> listener) {
     onContext = listener;
     return this;
   }
 
   /**
-   * Reads the files.
+   * Reads the files; throws {@link CommandFailed} if they are unreadable or no tool can parse them.
    *
-   * @param formatInSwarm returns the format that the swarm already fixes for the stack, if any;
-   *     called only if needed
+   * @param formatInSwarm returns the format of the deployed stack, if any; called only if needed
    * @param warn receives single lines without control characters
-   * @throws CommandFailed if the files cannot be read, or no tool to read them is installed
    */
   public ComposeFiles read(
       String stack, Supplier<Optional<FileFormat>> formatInSwarm, Consumer<String> warn) {
@@ -119,7 +119,7 @@ public final class ComposeOptions {
     }
   }
 
-  /** Returns the format if an option, a key or the swarm fixes it; it selects the tool. */
+  /** The format, if set by option, in the files or by the deployed stack. It selects the parser. */
   private Optional<FileFormat> fixedFormat(
       ComposeScan scan, Supplier<Optional<FileFormat>> formatInSwarm) {
     return FileFormat.named(readAs)

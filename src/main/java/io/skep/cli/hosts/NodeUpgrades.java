@@ -23,7 +23,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code skep upgrade nodes}: installs a package host by host, while containers keep running. */
+/**
+ * {@code skep upgrade nodes}: installs Skep's Debian package host by host, while containers keep
+ * running. A "format" is the version of the stored events: the one that the swarm writes, or the
+ * newest that a node or release can read.
+ */
 public record NodeUpgrades(
     CommandSpec spec,
     ApiClientOptions options,
@@ -65,7 +69,7 @@ public record NodeUpgrades(
   }
 
   private void requireUpgradable(ListedNode node, HostFacts host) {
-    if (host.has("other-skep")) {
+    if (host.has("other-skep")) { // A skep program that is not from the package.
       throw new CommandFailed(
           node.name() + " has not got Skep from the Debian package; upgrade it by hand");
     }
@@ -154,7 +158,8 @@ public record NodeUpgrades(
             .valueStream()
             .filter(it -> it.path("role").asText().equals("manager"))
             .allMatch(it -> Feature.MAINTENANCE.isIn(it.path("format").asInt()));
-    // No labels are needed if the quorum is lost, because no task is rescheduled then.
+    // Managers without maintenance mode would reschedule tasks away from their data if the install
+    // fails, unless a label forbids it. Without a quorum, no task is rescheduled.
     boolean needsLabels =
         !supportsMaintenance
             && !(node.isManager()
@@ -188,7 +193,7 @@ public record NodeUpgrades(
     }
   }
 
-  /** Labels a service to wait for its data, because a leader before 0.5.0 ignores maintenance. */
+  /** Labels a service to stay on the node with its volumes. For leaders before Skep 0.5.0. */
   private static void pinToData(RollingMaintenance maintenance, String id) {
     JsonNode service = maintenance.managers().get("/services/" + id);
     ObjectNode changed = service.path("Spec").deepCopy();

@@ -24,7 +24,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate back}: undoes a migration, returning this host from Skep to Docker Swarm. */
+/**
+ * {@code skep migrate back}: undoes a migration (the "move"), returning this host from Skep to
+ * Docker Swarm. A slot is one replica of a service, and its data is in local volumes. The "first
+ * manager" is the one that led the migration; it holds the saved swarm, and restarts the tasks.
+ */
 @Command(
     name = "back",
     description = {
@@ -72,7 +76,7 @@ final class MigrateBackCommand implements Callable<Integer> {
             .orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
     boolean needsConsent = MigrationSteps.needsConsentToReturn(record.stage());
     if (needsConsent && consent.dryRun && record.movesFirst() && isInSkep(host, record)) {
-      var _ = withDataHosts(host, record);
+      var _ = withDataHosts(host, record); // Only for its checks.
     }
     if ((needsConsent || consent.dryRun)
         && !consent.allows(

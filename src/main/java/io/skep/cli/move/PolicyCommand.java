@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data policy}: reads or sets the swarm's label {@code io.skep.data.move}. */
+/** {@code skep data policy}: how long a task waits by default for the node with its volumes. */
 @Command(
     name = "policy",
     description =

@@ -7,14 +7,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A check of a command against the other objects of the swarm, such as that a name is free.
- *
- * <p>The verdict holds only as long as the state that it was based on does not change. So a rule
- * also names the locks that protect this state: commands that hold the same lock in different modes
- * are not decided at the same time.
+ * A check of a command against the other objects of the swarm, such as that a name is free. The
+ * verdict holds only while the state that it was based on is unchanged. So a rule also names locks
+ * that protect this state: commands that hold a lock in different modes are not decided at once.
  *
  * @param locks the names of the locks, each with its mode
- * @param verdict why the command must be refused, given a view that holds all earlier commands
+ * @param verdict why the command must be refused, given the state after all earlier commands
  */
 public record AdmissionRule(
     Map<String, String> locks, Function<SwarmView, Optional<Rejection>> verdict) {
@@ -25,7 +23,6 @@ public record AdmissionRule(
     locks = Map.copyOf(locks);
   }
 
-  /** Returns why the command must be refused in this swarm; empty if it is allowed. */
   public Optional<Rejection> check(SwarmView view) {
     return verdict.apply(view);
   }

@@ -18,9 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses commands that the swarm's storage format does not allow.
- *
- * <p>A swarm of format 1 stays readable for Skep 0.1.0. But Skep 0.2.0 wrote the events of the
+ * Refuses commands that the swarm's storage format (the version of its stored events) does not
+ * allow. A swarm of format 1 stays readable for Skep 0.1.0. But Skep 0.2.0 wrote the events of the
  * features in {@link #secondFormatFeature} in any format, so a swarm that uses one of them already
  * cannot be downgraded, and may use them all.
  */
@@ -66,7 +65,7 @@ public final class FormatRules {
   public static boolean keepsFirstFormat(SwarmView view) {
     return view.cluster() != null
         && !view.allows(Feature.RETENTION)
-        && view.horizon().index() == 0
+        && view.horizon().index() == 0 // No history has been removed.
         && view.shared().subscriptions().isEmpty()
         && view.shared().networks().values().stream()
             .allMatch(network -> network.value().containers().isEmpty());
@@ -76,6 +75,7 @@ public final class FormatRules {
   public static List<String> inactiveFeatureNotices(SwarmView view) {
     return Stream.of(Feature.EXEC_RECORDS, Feature.APPROVAL_ENDS, Feature.RETENTION)
         .filter(feature -> view.cluster() != null && !view.allows(feature))
+        // Approvals matter only if access control is on.
         .filter(feature -> feature != Feature.APPROVAL_ENDS || view.policy().ca() != null)
         .filter(feature -> feature != Feature.RETENTION || keepsFirstFormat(view))
         .map(feature -> "Until you run 'skep upgrade finish', " + feature.fallback() + ".")

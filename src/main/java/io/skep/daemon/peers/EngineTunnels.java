@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * Opens tunnels from this manager to the Docker Engines of other nodes. Workers have no port for
  * that and may be behind NAT, so the leader notifies the node over its session, and the node
  * connects to this manager. The leader carries none of the data, so a tunnel survives a change of
- * leader.
+ * leader. After a TLS handshake, both ends use the raw socket with a key from that handshake. The
+ * boolean argument of the duplex streams is true at the manager's end, which owns the connection.
  */
 public final class EngineTunnels {
   private static final Logger LOG = LoggerFactory.getLogger(EngineTunnels.class);

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The actor system of a swarm node. It runs the agent and, on managers, the journal. */
+/** The Pekko actor system of a swarm node. It runs the agent and, on managers, the journal. */
 public final class NodeSystem implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSystem.class);
 

@@ -41,15 +41,12 @@ import org.jspecify.annotations.Nullable;
  * @param all the complete configuration, which Pekko and the plugins read themselves
  * @param journal where the swarm's events are stored
  * @param commandTimeout after which a command fails as unavailable
- * @param entityIdle how long an entity stays in memory without a command
- * @param entityMaximumWaiting the maximum number of commands that wait for one entity
- * @param stopTimeout the maximum duration of a clean stop
+ * @param entityIdle how long an entity (the actor of one object) stays in memory without a command
  * @param leaderWait how long a request waits for a leader
- * @param warmupWrites the number of writes with which a follower warms up the leader's code
+ * @param warmupWrites the number of writes with which a follower warms up the JIT for leading
  * @param idempotencyKeyTtl how long the response for an idempotency key is remembered
  * @param control limits of the port on which managers serve other nodes
  * @param renewal when a node renews its certificate
- * @param agent timeouts of the agent
  * @param membership failure detection and sessions
  * @param findings probable mistakes in the file; erroneous values are replaced in {@code all}
  */
@@ -69,11 +66,7 @@ public record Settings(
     MembershipSettings membership,
     List<Finding> findings) {
 
-  /**
-   * Loads reference.conf and the given file, which takes precedence.
-   *
-   * @throws StartupException with the file and line of the error
-   */
+  /** Loads reference.conf and the overriding file. An error names its file and line. */
   public static Settings load(@Nullable Path file) {
     try {
       Config userConfig = file == null ? ConfigFactory.empty() : parse(file);
@@ -111,9 +104,7 @@ public record Settings(
 
   /**
    * Validates the settings that are otherwise read later or only on managers, so that a wrong value
-   * is noticed early, and not at a promotion.
-   *
-   * @throws StartupException with the value and what was expected
+   * throws {@link StartupException} now, and not at a promotion.
    */
   public Settings validated() {
     try {

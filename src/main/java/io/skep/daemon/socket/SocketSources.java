@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Replaces the sources of a container's socket mounts, and restores the original sources in
+ * Replaces the sources of a container's mounts of the Docker socket, and restores the originals in
  * responses. Otherwise, tools that compare a container with their own spec would recreate it
  * forever, and tools that copy a container would pass on another client's socket.
  */
@@ -55,8 +55,7 @@ final class SocketSources {
 
   /**
    * Restores the original sources in an inspected or listed container, and hides Skep's labels.
-   *
-   * @param isSocket matches Docker's socket; only such mounts change, so no label can hide others
+   * Only mounts of the Docker socket change, so that a forged label cannot hide any other mount.
    */
   static void restoreSources(JsonNode container, Predicate<String> isSocket) {
     JsonNode labelsNode =

@@ -52,7 +52,7 @@ public final class RecordsToLeader implements RecordDelivery {
       throws InterruptedException {
     try {
       new RecordIntake(localManager.view(), localManager.commands(), node.context().clock())
-          .accept(node.state().nodeId(), true, records)
+          .accept(node.state().nodeId(), true, records) // True: the sender is the leader itself.
           .toCompletableFuture()
           .get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
@@ -88,6 +88,6 @@ public final class RecordsToLeader implements RecordDelivery {
         reason = "no leader takes them (" + e.getMessage() + ")";
       }
     }
-    throw new Undelivered(reason, false);
+    throw new Undelivered(reason, false); // False: a fault, not a wait for an upgrade.
   }
 }

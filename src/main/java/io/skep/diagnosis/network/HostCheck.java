@@ -57,7 +57,7 @@ final class HostCheck {
       }
     }
     List<NetworkFault> faults = new ArrayList<>(pathFaults);
-    List<NetworkFault> oldLayout = new ArrayList<>();
+    List<NetworkFault> oldLayout = new ArrayList<>(); // Overlays with a gateway on the host.
     Map<NetworkFault, NetworkFault> refined = new HashMap<>();
     pending.forEach(
         (node, future) -> {

@@ -1,9 +1,7 @@
 package io.skep.diagnosis.network;
 
 /**
- * One step of a traced connection.
- *
- * @param node the name of the node that was queried; empty if the managers' state was used
- * @param text what was found, or why the connection fails here
+ * One step in the diagnosis of a network connection: the name of the queried node (empty if the
+ * managers' state was used), and what was found there or why the connection fails.
  */
 public record TraceStep(String node, String text, boolean works) {}

@@ -25,12 +25,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Evaluates the health of each slot of one service. */
+/** Evaluates the health of each slot (replica) of one service, from its current and past tasks. */
 final class SlotVerdicts {
   /** A task that does not run this long after it was due counts as stuck. */
   static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-  /** A run of a periodic service that lasts longer than this counts as running. */
+  /** A periodic service restarts on a delay after completing. A longer run counts as running. */
   private static final Duration PERIODIC_RUN_THRESHOLD = Duration.ofMinutes(1);
 
   /** What a slot is doing, the most serious first. */
@@ -67,11 +67,8 @@ final class SlotVerdicts {
   }
 
   /**
-   * The result for one slot.
-   *
-   * @param runs whether one of its tasks is running
-   * @param serves whether one is running that is not part of a series of failures
-   * @param reason lazy, because only the reason of the service's worst slot is needed
+   * The result for one slot. It {@code runs} if a task is running, and {@code serves} if that task
+   * is not part of a series of failures. The reason is lazy, as only the worst slot's is needed.
    */
   record SlotResult(
       Phase phase, TaskId task, boolean runs, boolean serves, Supplier<String> reason) {}
@@ -194,6 +191,7 @@ final class SlotVerdicts {
 
   private String nodeConditionNote(Task task) {
     return node(task)
+        // False: ignore conditions that affect only networks.
         .flatMap(node -> SickNodes.preventingStart(node, false).findFirst())
         .map(it -> ": " + it.summary() + " on " + hostname(Objects.requireNonNull(task.nodeId())))
         .orElse("");

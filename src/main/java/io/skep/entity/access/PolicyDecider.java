@@ -28,7 +28,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of the access {@link Policy}: roles, grants, credentials and approvals. */
+/**
+ * Validates commands for the access {@link Policy}, and applies events. A command is the event that
+ * it proposes. "Protection" rules select the actions that need a second person's approval.
+ */
 public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Policy> {
   private static final String NAME_PATTERN = "[a-zA-Z0-9][\\w.-]{0,63}";
 
@@ -117,7 +120,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
   @Override
   public Policy apply(@Nullable Policy state, AccessEvent event, Meta meta) {
     Policy old = state == null ? Policy.NONE : state;
-    AccessEnabled ca = old.ca();
+    AccessEnabled ca = old.ca(); // Holds the CA for client certificates.
     List<Rule> protection = old.protection();
     var roles = new TreeMap<>(old.roles());
     var grants = new TreeMap<>(old.grants());
@@ -130,6 +133,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         old.certificates().forEach(each -> credentials.remove(each.fingerprint()));
         approvals.clear();
       }
+      // Rule.stored parses leniently, because replaying an event must not fail.
       case RoleDefined e -> roles.put(e.role(), e.rules().stream().map(Rule::stored).toList());
       case RolesGranted e -> grants.put(e.subject(), e.roles());
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
@@ -140,6 +144,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      // The approved action failed to start.
       case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.reopen());
     }
     roles.values().removeIf(List::isEmpty);

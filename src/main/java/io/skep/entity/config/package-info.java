@@ -1,4 +1,4 @@
-/** The config entity. It holds its payload only in encrypted form. */
+/** The event-sourced entity of a Swarm config. It holds the config's data only encrypted. */
 @NullMarked
 package io.skep.entity.config;
 

@@ -1,4 +1,4 @@
-/** A move: transfers local volumes, and the service slots that use them, to other nodes. */
+/** The move entity: transfers local volumes, and the replicas that use them, to other nodes. */
 @NullMarked
 package io.skep.entity.move;
 

@@ -2,7 +2,7 @@ package io.skep.entity.request;
 
 import io.skep.model.Rejection;
 
-/** Reasons why a command to a request with an idempotency key is refused. */
+/** Why a command to the entity that tracks an API request by its idempotency key is refused. */
 public sealed interface RequestRejection extends Rejection {
   /** A request with the same key has begun and has not expired yet. */
   record KeyTaken() implements RequestRejection {
@@ -17,7 +17,7 @@ public sealed interface RequestRejection extends Rejection {
     }
   }
 
-  /** There is no request to which this response belongs. */
+  /** A response was to be stored for a request that has not begun. */
   record NeverBegan() implements RequestRejection {
     @Override
     public Code code() {

@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reasons why a command to a task is refused. */
 public sealed interface TaskRejection extends Rejection {
-  /** The task belongs to another node. */
   record OnAnotherNode(String id, @Nullable NodeId assignedNode, NodeId requestedNode)
       implements TaskRejection {
     @Override
@@ -34,7 +33,6 @@ public sealed interface TaskRejection extends Rejection {
     }
   }
 
-  /** A network of the task has no address left for it. */
   record NoAddressLeft(String network, String subnets) implements TaskRejection {
     /** The start of the message, which a pending task shows as its error. */
     public static final String MESSAGE_PREFIX = "no address left in ";

@@ -3,7 +3,7 @@ package io.skep.entity.volume;
 import java.util.Optional;
 
 /**
- * A service slot that picked a cluster volume from a volume group, and gets the same one again.
+ * A service replica (slot) that picked a cluster volume from a volume group, and keeps it.
  *
  * @param service the service's name, because names survive re-creating the service
  * @param slot the slot's number, or the id of the node for a global service
@@ -19,7 +19,6 @@ public record Keeper(String service, String slot, String target) {
     return Optional.of(slot).filter(text -> text.matches("[1-9]\\d{0,17}")).map(Long::valueOf);
   }
 
-  /** Returns the slot's name, such as {@code db.1}. */
   public String slotName() {
     return service + "." + slot;
   }

@@ -23,10 +23,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The event log in Cassandra, with a cache of the latest events.
- *
- * <p>Older events are read from Cassandra; those calls throw {@link JournalUnavailableException} if
- * it does not respond. An "emptied" event is one whose payload was replaced by its SHA-256.
+ * The event log in Cassandra, with a cache of the latest events. Reading older events throws {@link
+ * JournalUnavailableException} if Cassandra does not respond. An "emptied" or "erased" event is one
+ * whose payload was replaced by its SHA-256. Each leader term starts with a {@link TermOpened}.
  */
 final class CassandraEventLog implements EventLog {
   /** Cassandra limits the size of a batch, by default to 50 KiB. */
@@ -40,11 +39,7 @@ final class CassandraEventLog implements EventLog {
   private final RecentEvents recent = new RecentEvents();
   private final Set<LogSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param tables returns the tables; empty until Cassandra has been reached once
-   * @param guard is notified when a read finds rows missing
-   * @param description Cassandra's addresses, for messages
-   */
+  /** {@code tables} supplies nothing until Cassandra has been reached once. */
   CassandraEventLog(
       Supplier<Optional<Tables>> tables,
       CommitTracker commits,
@@ -144,7 +139,6 @@ final class CassandraEventLog implements EventLog {
     subscriptions.forEach(LogSubscription::close);
   }
 
-  /** Queries Cassandra and translates its errors to those of a journal. */
   <T> T query(Function<Tables, T> query) {
     var connected = tables.get();
     if (connected.isEmpty()) {

@@ -4,7 +4,7 @@ import io.skep.journal.copy.CopiedEvent;
 import io.skep.journal.copy.EventSource;
 import java.util.List;
 
-/** Reads a swarm's events from its keyspace, for a copy. No manager may write at the same time. */
+/** Reads the events in a Cassandra keyspace, to copy them. No manager may write meanwhile. */
 final class CassandraEventSource implements EventSource {
   private final LogTable log;
   private final TermHistory terms;

@@ -118,8 +118,7 @@ final class LogTable {
   }
 
   /**
-   * Reads the rows of the next {@code count} indexes, or of fewer if the rows are large. The last
-   * atomic write is always read to its end.
+   * Reads the next {@code count} indexes, fewer if large, but never ends within an atomic write.
    */
   List<LogRow> page(long after, int count) {
     var rows = new ArrayList<LogRow>();

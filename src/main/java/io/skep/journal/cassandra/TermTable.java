@@ -56,8 +56,8 @@ final class TermTable {
    *
    * @param term the newest term, 0 before the first
    * @param opener the process that claimed the term
-   * @param election the election that this process won
-   * @param keyCheck a constant text encrypted with the swarm's key
+   * @param election the Raft election that this process won; Raft numbers its terms separately
+   * @param keyCheck a constant text encrypted with the swarm's key, to detect a wrong key
    * @param newestRecordedTerm the newest term with a recorded start, 0 for none
    */
   record OpenTerm(
@@ -74,7 +74,6 @@ final class TermTable {
     }
   }
 
-  /** Reads the current state with a quorum. */
   OpenTerm readOpenTerm() {
     return readOpenTerm(DefaultConsistencyLevel.QUORUM);
   }
@@ -130,11 +129,7 @@ final class TermTable {
             .one());
   }
 
-  /**
-   * Records the index at which a term starts. It never changes once it is recorded.
-   *
-   * @return false if another manager has taken over since
-   */
+  /** Records a term's first index, which is then final. False if another manager has taken over. */
   boolean recordStart(long term, long firstIndex, String node, Instant now) {
     return recordStart(term, firstIndex, node, now, term);
   }
@@ -147,7 +142,6 @@ final class TermTable {
         || (row != null && has(row, "open_term", openTerm) && has(row, "first_index", firstIndex));
   }
 
-  /** Whether the response to a rejected compare-and-set has this value in the column. */
   private static boolean has(Row response, String column, long value) {
     return response.getColumnDefinitions().contains(column)
         && !response.isNull(column)

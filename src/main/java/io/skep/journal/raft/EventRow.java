@@ -6,10 +6,8 @@ import io.skep.journal.TermOpened;
 import java.util.UUID;
 
 /**
- * An event as stored in RocksDB, where its log index is the key.
- *
- * @param term the Raft term in which the event was written
- * @param writer identifies the instance of the persistent actor that wrote the event
+ * An event as stored in RocksDB, keyed by its log index. The term is the Raft term in which it was
+ * written, and the writer identifies the instance of the persistent actor that wrote it.
  */
 record EventRow(long term, String persistenceId, long sequenceNr, String writer, EventBody body) {
   private static final int FORMAT = 1;

@@ -1,4 +1,4 @@
-/** The per-term context that the leader passes to all of its control loops. */
+/** What the leader passes to all of its control loops, for the duration of one Raft term. */
 @NullMarked
 package io.skep.leader.term;
 

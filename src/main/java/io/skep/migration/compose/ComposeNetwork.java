@@ -62,7 +62,6 @@ final class ComposeNetwork {
     return lost;
   }
 
-  /** Returns the settings of an IPAM pool that differ from the defaults for its subnet. */
   private static List<String> customSettings(JsonNode pool, String subnet) {
     List<String> settings = new ArrayList<>();
     String gateway = pool.path("Gateway").asText("").replaceFirst("/.*", "");

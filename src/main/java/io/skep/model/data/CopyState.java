@@ -1,6 +1,6 @@
 package io.skep.model.data;
 
-/** What is known about the files of one copy of a local volume. The names are persisted. */
+/** What is known about the files of a local volume on one host. The names are persisted. */
 public enum CopyState {
   /** The node has not reported yet, or cannot inspect the volume. Treated as having files. */
   UNKNOWN,
@@ -14,7 +14,7 @@ public enum CopyState {
   REMOVED,
   /** The volume's files were deleted while no task was running. */
   EMPTIED,
-  /** The volume went to another host in a move that the log does not have, as after a restore. */
+  /** The volume was moved to another host, but the event log lacks that, as after a restore. */
   MOVED;
 
   /** Whether the volume had files, or may have had some, and its node cannot find them. */

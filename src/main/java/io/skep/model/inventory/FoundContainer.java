@@ -3,7 +3,7 @@ package io.skep.model.inventory;
 import java.util.List;
 
 /**
- * A container that a node reports in its inventory.
+ * A container that a node has found on its Docker Engine.
  *
  * @param restart its restart policy in Docker CLI syntax, such as {@code on-failure:3}; {@code no}
  *     if it has exited without the failure that would restart it
@@ -26,7 +26,7 @@ public record FoundContainer(
     List<BoundPort> ports) {
   /** A mount of the container; {@code source} is a volume's name or a host path. */
   public record Mounted(String source, String target, boolean writable) {
-    /** Whether the engine generated the volume's name. */
+    /** Whether Docker Engine generated the volume's name. */
     public boolean anonymous() {
       return source.matches("[0-9a-f]{64}");
     }

@@ -11,19 +11,19 @@ public enum Limit {
   CONNECTIONS(Unit.COUNT, 8_192),
   CLIENT_CONNECTIONS(Unit.COUNT, 2_048),
   CLIENT_STREAMS(Unit.COUNT, 1_024),
-  CLIENT_WRITES(Unit.COUNT, 10_000),
+  CLIENT_WRITES(Unit.COUNT, 10_000), // Per client and second.
   SPEC_BYTES(Unit.BYTES, 2 << 20, 1 << 30),
   REPLICAS(Unit.COUNT, 100_000),
-  COMPLETIONS(Unit.COUNT, 100_000),
+  COMPLETIONS(Unit.COUNT, 100_000), // Of a job.
   PORTS(Unit.COUNT, 16_384),
   TASKS(Unit.COUNT, 0),
   ENDED_TASKS(Unit.COUNT, 0),
   SWARM_MEMORY(Unit.BYTES, 0, 1L << 50),
   SUBSCRIPTIONS(Unit.COUNT, 1_000),
-  PAGE_EVENTS(Unit.COUNT, 1_000),
-  WAITING_QUESTIONS(Unit.COUNT, 256),
-  PLAN_TIME(Unit.SECONDS, 30),
-  WHAT_IF_EVENTS(Unit.COUNT, 200_000),
+  PAGE_EVENTS(Unit.COUNT, 1_000), // Events in one page of a response.
+  WAITING_QUESTIONS(Unit.COUNT, 256), // Queued expensive reads, such as dry runs.
+  PLAN_TIME(Unit.SECONDS, 30), // To compute a dry run.
+  WHAT_IF_EVENTS(Unit.COUNT, 200_000), // skep what-if replays history with other nodes or specs.
   WHAT_IF_NODES(Unit.COUNT, 1_000),
   WHAT_IF_TIME(Unit.SECONDS, 600);
 

@@ -4,7 +4,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import org.jspecify.annotations.Nullable;
 
-/** One published port. */
+/** A port that a service publishes, as in Docker's API. */
 @DockerJson
 public record PortConfig(
     @Nullable String name,

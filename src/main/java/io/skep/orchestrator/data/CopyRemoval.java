@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether an old copy of a local volume (one that its slots no longer use) may be deleted.
- * No slot may still need it, and the nodes must just have confirmed that the current copy of each
- * of those slots has files.
+ * Decides whether an old copy of a local volume may be deleted. A copy is the volume on one host;
+ * its users are the slots (service replicas) that have mounted it, and it is old once they use
+ * another. No slot may still need it, and the nodes must just have confirmed that the current copy
+ * of each of those slots has files.
  */
 public record CopyRemoval(LocalData data, VolumeRecord copy) {
   /** Returns a removal for each old copy of the service; of all services for an empty name. */
@@ -38,13 +39,15 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
     return copy.state().isLost() || data.view().node(data.currentNode(copy.host())).isEmpty();
   }
 
-  /** Returns why the copy must stay, if it must. Only nodes that just responded have a survey. */
+  /**
+   * Returns why the copy must stay, if it must. Surveys are fresh reports from responding nodes.
+   */
   public Optional<String> obstacle(Map<NodeId, VolumeSurvey> surveys) {
     NodeId node = data.currentNode(copy.host());
     for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
-      // Also keep the copy of a removed service, which may be redeployed and need it back.
+      // Also keep a copy that a removed service left behind, because a redeploy may need it.
       if (data.hasUnresolvedLoss(user)
           || (user.loss() == SlotUse.Loss.LEFT
               && copy.state() == CopyState.FILLED
@@ -61,11 +64,12 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
                     : "%s does not show files in volume %s"
                         .formatted(current.host().hostname(), current.name())));
       }
-      if (copy.original().isEmpty()
+      if (copy.original().isEmpty() // Not renamed, so that a task on this node would mount it.
           && data.runnableTasks(copy, user).anyMatch(task -> node.equals(task.nodeId()))) {
         return Optional.of(user.slotName() + " has a task on that node");
       }
     }
+    // A move relocates volumes to another node.
     if (data.view().shared().moves().claimingMove(node, copy.name()).isPresent()) {
       return Optional.of("it is part of a move");
     }

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 
 /**
  * Finds the tasks that may still write to storage which their service no longer mounts, such as the
- * stopping tasks of a removed service. Their service need not be part of the deployment.
+ * stopping tasks of a removed service. A one-off task counts for the service that it came from.
  */
 record LingeringWriters(SwarmView view, StackChanges changes) {
-  /** Returns such tasks of all removed services, and of the deployment's own services. */
+  /** Returns such tasks of all removed services, and of the services that are being deployed. */
   Stream<TaskId> all() {
     Set<ServiceId> own =
         changes.services().stream().map(ServiceStep::id).collect(Collectors.toSet());
@@ -30,7 +30,9 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
                     && releasedStorage(task(id)).findAny().isPresent());
   }
 
-  /** Returns the names of the services whose tasks still use storage that this step acquires. */
+  /**
+   * Returns the names of the services whose tasks still use storage that this change will mount.
+   */
   List<String> servicesBlocking(ServiceStep step) {
     Set<String> acquired = ExclusiveResources.acquiredStorage(step);
     return acquired.isEmpty()

@@ -57,7 +57,7 @@ public final class ImageDelivery {
   private final Map<Route, Integer> failureScores = new HashMap<>();
   private final Map<NodeId, String> errors = new TreeMap<>();
   private boolean needsPause;
-  private boolean hasPaused;
+  private boolean hasPaused; // Makes retries alternate between a pause and a query.
 
   /** How many nodes must keep the image. */
   public enum Copies {
@@ -68,27 +68,19 @@ public final class ImageDelivery {
 
   public record Route(NodeId from, NodeId to) {}
 
-  /** The next action for the caller. */
   public sealed interface Step {
     /** Tell these nodes to retain the image if they have it, and record each response. */
     record Query(List<NodeId> nodes) implements Step {}
 
-    /** Run these transfers, and record the result of each. */
     record Send(List<Route> routes) implements Step {}
 
-    /** Wait briefly before the next step. */
     record Pause() implements Step {}
 
     /** The delivery is over. The error is empty if it succeeded. */
     record End(String error) implements Step {}
   }
 
-  /**
-   * Starts a delivery.
-   *
-   * @param placements the placement rules of the services that use the image; a second copy
-   *     preferably goes to a node that meets them
-   */
+  /** A second copy preferably goes to a node that meets one of the services' {@code placements}. */
   public ImageDelivery(
       PinnedImage image, Collection<NodeId> targets, Copies copies, List<Placement> placements) {
     this.image = image;
@@ -142,7 +134,7 @@ public final class ImageDelivery {
     List<NodeId> unqueried =
         unknown.stream().filter(node -> !unresponsive.containsKey(node)).toList();
     if (pending.stream().anyMatch(unqueried::contains)) {
-      // A deployment's image is usually new, so managers are queried too, as likely senders.
+      // A deployment's image is usually new, so also query responsive managers, as likely senders.
       return query(
           unqueried.stream()
               .filter(
@@ -264,10 +256,11 @@ public final class ImageDelivery {
             || placements.stream().anyMatch(it -> Eligibility.meets(id, node, it)));
   }
 
-  /** Returns the healthy nodes that could hold a second copy: those with the holder's platform. */
+  /** Returns the healthy nodes that could keep a second copy: those with the holder's platform. */
   private List<NodeId> spareCandidates(SwarmView view, List<NodeId> up, List<NodeId> holders) {
     return up.stream()
         .filter(id -> !holders.contains(id) && !isUnavailable(view, id))
+        // False: ignore problems that affect only networks.
         .filter(id -> SickNodes.preventingStart(node(view, id), false).findAny().isEmpty())
         .filter(id -> platform(view, id).equals(platform(view, holders.getFirst())))
         .toList();

@@ -10,18 +10,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a one-off task ({@code skep run}) ended, as reported to its client.
- *
- * @param exitCode null if the command did not run, or if its outcome is unknown
- * @param error null if the command exited on its own
+ * How a one-off task ({@code skep run}) ended, as reported to its client. The exit code is null if
+ * the command did not run or its outcome is unknown; the error is null if it exited on its own.
  */
 public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
   private static final String STOPPED_EXTERNALLY = "the container was stopped from outside";
 
-  /**
-   * Drops the "stopped from outside" error, for a client that sent the signal itself. The node
-   * cannot tell who sent a signal.
-   */
+  /** Drops "stopped from outside" if the client itself sent the signal; the node cannot tell. */
   public RunOutcome afterOwnSignal() {
     return STOPPED_EXTERNALLY.equals(error) ? new RunOutcome(exitCode, null) : this;
   }

@@ -37,11 +37,8 @@ public final class Batches {
   }
 
   /**
-   * Sends the first batch immediately, and each later batch on the thread that completes the
-   * previous one.
-   *
-   * @param shouldContinue checked before each later batch; once it is false, no more are sent
-   * @return the results of the items that were sent, in order
+   * Sends the first batch at once, and each later one on the thread that completes the previous
+   * one, until {@code shouldContinue} is false. Returns the results of the sent items, in order.
    */
   static <T, R> CompletionStage<List<R>> send(
       List<T> items,

@@ -37,19 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor that runs one {@link Planner} and sends the commands of its plans. Each key has at most
- * one plan in progress, and is planned again once the view shows that plan's outcome. The plans in
- * progress are the actor's only state.
- *
- * @param <K> identifies the object that a plan is for
+ * An actor that runs one {@link Planner} and sends the commands of its plans, task creations first.
+ * A key identifies the object that a plan is for. Each key has at most one plan in progress, and is
+ * planned again once the view (the swarm's state) shows that plan's outcome. The plans in progress
+ * are the actor's only state.
  */
 public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
-  /** How long to wait before planning again, after a plan that had no effect. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /**
-   * With this many commands in flight, only plans of up to {@link #SMALL_PLAN_SIZE} commands start.
-   */
+  /** With this many commands in flight, only small plans start. */
   private static final int MAX_IN_FLIGHT = 2 * Batches.MAX_SIZE;
 
   private static final int SMALL_PLAN_SIZE = 20;
@@ -169,7 +165,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     return this;
   }
 
-  /** Queues a flush behind the pending messages, so that many changes lead to one plan. */
+  /** Queues planning behind the pending messages, so that many changes lead to one plan. */
   private void flushSoon() {
     if (!flushing && !dirty.isEmpty()) {
       flushing = true;
@@ -274,10 +270,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     timers.startSingleTimer(key, new Retry<>(key), RETRY_DELAY);
   }
 
-  /**
-   * Plans again once the view holds all committed events, as a command that was reported as
-   * unavailable may have been stored.
-   */
+  /** Waits for all committed events first, as an "unavailable" command may have been stored. */
   private void retry(K key) {
     getContext()
         .pipeToSelf(
@@ -294,7 +287,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
         order -> send(order, clockOffset).thenApply(result -> logAndCheckEffect(order, result)));
   }
 
-  /** Uses the clock offset of the plan, because the command may contain times from that clock. */
+  /** The offset sums up wall clock corrections. Uses the plan's, as its commands may hold times. */
   private CompletionStage<CommandResult> send(PlannedCommand plannedCommand, long clockOffset) {
     Meta meta =
         new Meta(

@@ -17,7 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Builds the messages that say what a cluster volume, or a task that needs it, waits for. */
+/**
+ * Builds the messages that say what a cluster (CSI) volume, or a task that needs it, waits for. A
+ * task has a grant once it may use the volume's attachment to its node. An attachment is presumed
+ * if it is not known to exist. Fencing cuts off an unreachable node, which may still write.
+ */
 public final class VolumeWaits {
   private VolumeWaits() {}
 
@@ -32,13 +36,14 @@ public final class VolumeWaits {
       return volume.whyUnavailable().map(why -> "it " + why).stream().toList();
     }
     List<String> all = new ArrayList<>();
+    // A null node selects the faults of the volume itself.
     volume.faultOn(null).ifPresent(fault -> all.add(failureMessage(fault, "")));
     context.removedDuplicate(null).ifPresent(twin -> all.add(duplicateMessage(twin)));
     volume.attachments().forEach(each -> problem(context, each).ifPresent(all::add));
     return all;
   }
 
-  /** Returns what the replacement of a slot's task would wait for if the task left this node. */
+  /** Returns what the replacement of a replica's task would wait for if the task left this node. */
   public static Optional<String> ofReplacement(
       SwarmView view, NodeId node, ServiceId service, long slot) {
     return view.tasksOn(node).stream()

@@ -42,7 +42,7 @@ final class Tar {
       }
       long size = paxSize >= 0 ? paxSize : size(header);
       long read;
-      if (header[156] == 'x' && size <= MAX_PAX_HEADER_BYTES) {
+      if (header[156] == 'x' && size <= MAX_PAX_HEADER_BYTES) { // A PAX extended header.
         Matcher matcher = PAX_SIZE_RECORD.matcher(new String(in.readNBytes((int) size), UTF_8));
         paxSize = matcher.find() ? Long.parseLong(matcher.group(1)) : -1;
         read = size;
@@ -56,7 +56,7 @@ final class Tar {
   }
 
   private static long size(byte[] header) throws IOException {
-    if (header[124] < 0) {
+    if (header[124] < 0) { // GNU's binary encoding.
       return ByteBuffer.wrap(header).getLong(128);
     }
     String octal = text(header, 124, 12).strip();
@@ -88,7 +88,6 @@ final class Tar {
     return header.put(148, "%06o\0".formatted(checksum).getBytes(UTF_8)).array();
   }
 
-  /** Returns the number of zero bytes that pad a file to a full block. */
   static int padding(long size) {
     return Math.floorMod(-size, BLOCK_BYTES);
   }
@@ -97,7 +96,6 @@ final class Tar {
     return new byte[2 * BLOCK_BYTES];
   }
 
-  /** Copies exactly {@code size} bytes. */
   static void copy(InputStream in, OutputStream out, long size, byte[] buffer) throws IOException {
     for (long remaining = size; remaining > 0; ) {
       int read = in.read(buffer, 0, (int) Math.min(remaining, buffer.length));

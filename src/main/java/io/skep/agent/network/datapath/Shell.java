@@ -16,9 +16,7 @@ public final class Shell {
   private Shell() {}
 
   /**
-   * What a script has printed.
-   *
-   * @param errors its standard error; empty if all commands succeeded
+   * A script's standard output, and its standard error, which is empty if all commands succeeded.
    */
   public record Output(String text, String errors) {}
 

@@ -48,9 +48,7 @@ final class ProbeHost implements AutoCloseable {
   /** The host's uplink address, for masquerading. */
   private static final String UPLINK_ADDRESS = "192.175.48.79";
 
-  /**
-   * Imitates what Skep's real tables do before and after a firewall; see {@code MeshBaseChains}.
-   */
+  /** Imitates the nftables chains of Skep's routing mesh that run before and after a firewall. */
   private static final String TABLE =
       """
       table inet skep {
@@ -78,7 +76,7 @@ final class ProbeHost implements AutoCloseable {
           new Sysctl("/proc/sys/net/ipv4/ip_forward", "1"),
           new Sysctl(HostIpv6.sysctlPath("all", "forwarding"), "1"));
 
-  /** The routing table for replies to clients behind other nodes. */
+  /** The routing table for replies to clients that came in through another node. */
   private static final int REPLY_TABLE = 100;
 
   private final List<FirewallProbe> probes;
@@ -173,7 +171,7 @@ final class ProbeHost implements AutoCloseable {
     return FIRST_PORT + MAX_ATTEMPTS * probes.indexOf(probe);
   }
 
-  /** Gives an endpoint its namespace, its address, and routes to and from the host. */
+  /** Gives one end of a probe its namespace, its address, and routes to and from the host. */
   private void connect(Netlink kernel, End end, int routingTable) throws IOException {
     if (end.isHost()) {
       return;
@@ -265,7 +263,6 @@ final class ProbeHost implements AutoCloseable {
     Shell.run(commandIn(host, firewall.loadCommand(), firewall.unloadScript()));
   }
 
-  /** Runs commands that change the loaded firewalls. */
   void change(Collection<String> commands) throws InterruptedException {
     Shell.run(commandIn(host, "sh", String.join("\n", commands)));
   }

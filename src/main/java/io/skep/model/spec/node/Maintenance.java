@@ -3,11 +3,10 @@ package io.skep.model.spec.node;
 import io.skep.model.Immutable;
 
 /**
- * The label that marks a node as down only briefly, as for a reboot.
- *
- * <p>Task slots whose data is on such a node wait for it without a time limit. A drain of the node
- * moves the tasks that can run elsewhere, and leaves the others running until the drain's deadline,
- * because the replacements of the moved tasks may need them in order to start.
+ * The label that marks a node as down only briefly, as for a reboot. Replicas whose data is on such
+ * a node wait for it without a time limit. A drain of the node moves the tasks that can run
+ * elsewhere, and leaves the others running until the drain's deadline, because the replacements of
+ * the moved tasks may need them in order to start.
  */
 public final class Maintenance {
   public static final String LABEL = "io.skep.maintenance";

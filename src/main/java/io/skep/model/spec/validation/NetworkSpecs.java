@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the specs of networks like Swarm. */
+/**
+ * Validates network specs like Swarm. A {@link SpecFault} whose first argument is false is one that
+ * Docker Engine reports itself, before it calls a manager.
+ */
 public final class NetworkSpecs {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
   private static final int MAX_NAME_LENGTH = 63;
@@ -36,7 +39,6 @@ public final class NetworkSpecs {
     return DRIVERS.contains(driver);
   }
 
-  /** Returns the first validation error in the spec of a new network. */
   public static Optional<SpecFault> validate(NetworkSpec spec) {
     String name = spec.name() == null ? "" : spec.name();
     String driver = spec.driver() == null ? "" : spec.driver();

@@ -14,15 +14,12 @@ public final class PayloadSpecs {
   private static final Pattern NAME =
       Pattern.compile("[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?");
 
-  /** The payload of a secret must be smaller than this, in bytes. */
-  public static final int SECRET_LIMIT = 500 * 1024;
+  public static final int SECRET_LIMIT = 500 * 1024; // Exclusive.
 
-  /** The payload of a config must be smaller than this, in bytes. */
-  public static final int CONFIG_LIMIT = 1000 * 1024;
+  public static final int CONFIG_LIMIT = 1000 * 1024; // Exclusive.
 
   private PayloadSpecs() {}
 
-  /** Returns the first error in the spec of a new secret whose data has this size in bytes. */
   public static Optional<SpecFault> validateSecret(PayloadSpec spec, int size) {
     return SpecFaults.first(
         () -> checkName(spec.name()),
@@ -33,12 +30,12 @@ public final class PayloadSpecs {
                 : checkSize("secret", size, SECRET_LIMIT));
   }
 
-  /** Returns the first error in the spec of a new config whose data has this size in bytes. */
   public static Optional<SpecFault> validateConfig(PayloadSpec spec, int size) {
     return SpecFaults.first(
         () -> checkName(spec.name()), () -> checkSize("config", size, CONFIG_LIMIT));
   }
 
+  // LogDriver, a name with options, is also the type of a secret driver.
   private static Optional<SpecFault> checkDriver(LogDriver driver) {
     return SpecFaults.invalidIf(
         SpecFaults.isEmpty(driver.name()), "secret driver must have a name");

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 /** Simulates the creation of a planned deployment's networks, secrets, configs and volumes. */
 record SimulatedCreations(
     List<NewNetwork> networks, List<PayloadStep> payloads, List<StackChanges.NewVolume> volumes) {
-  /** Returns a copy of the view with the objects. Reports each refusal to {@code problem}. */
+  /** Returns the swarm's state with the objects added. Reports each rejection to the consumer. */
   SwarmView applyTo(SwarmView start, Meta meta, Consumer<String> problem) {
-    // Skip label updates, because permissions on existing objects depend on their current labels.
+    // Skip label updates (from != null): permissions on existing objects need their current labels.
     StackChanges creations =
         new StackChanges(
             networks,

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param keepDigests whether a service keeps its digest as long as its image name is unchanged
  * @param registryAuth the credentials by image; a service without any keeps its own
  * @param keepsVolumes whether changed services are to keep their anonymous volumes
+ * @param keptImages which Compose services keep their image although its tag has a newer one
  * @param pins the images that are deployed by ID instead of from a registry, by service name
  */
 public record StackOptions(
