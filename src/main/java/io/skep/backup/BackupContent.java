@@ -39,7 +39,7 @@ final class BackupContent {
     this.in = in;
     this.header = readNext(file, in, Header.class, "the header");
     StoredFormat.requireReadable(file, header.format());
-    NodeKeys.Shared keys = header.keys();
+    NodeKeys.Shared keys = header.keys(); // The encryption keys that all managers share.
     if (keys == null || !isKey(keys.vault()) || !isKey(keys.journal()) || keys.payloads() == null) {
       throw damaged(file, "the header lacks the keys of the swarm");
     }
@@ -58,7 +58,6 @@ final class BackupContent {
     return header;
   }
 
-  /** Passes all events to the consumer in order, in batches. */
   void readEvents(Consumer<List<CopiedEvent>> consumer) throws IOException {
     List<CopiedEvent> batch = new ArrayList<>();
     long bytes = 0;
@@ -66,7 +65,7 @@ final class BackupContent {
       CopiedEvent event = readEvent(index + 1);
       index = event.index();
       batch.add(event);
-      bytes += event.sealed().length;
+      bytes += event.sealed().length; // sealed: the encrypted payload
       if (batch.size() == BATCH_SIZE || bytes >= BATCH_BYTES || index == header.events()) {
         consumer.accept(List.copyOf(batch));
         batch.clear();
@@ -82,6 +81,7 @@ final class BackupContent {
   private CopiedEvent readEvent(long index) throws IOException {
     String name = "event " + index + " of " + header.events();
     CopiedEvent event = readNext(file, in, CopiedEvent.class, name);
+    // Indexes may skip archived events, up to the start that the header names.
     if (event.index() < index
         || event.index() > Math.max(index, header.startOrNone().index() + 1)) {
       throw damaged(file, name + " has the index " + event.index());

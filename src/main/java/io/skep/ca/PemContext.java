@@ -18,11 +18,9 @@ public final class PemContext {
   private PemContext() {}
 
   /**
-   * Creates a TLS context.
-   *
-   * @param roots the trusted root certificates; empty for the JDK's default roots
-   * @param chain this side's certificate chain; empty for none
-   * @throws PkiException if a PEM text is invalid
+   * Creates a TLS context, or throws {@link PkiException} if a PEM text is invalid. Empty {@code
+   * roots} mean the JDK's default roots; an empty {@code chain} means that this side has no
+   * certificate.
    */
   public static SSLContext of(String roots, String chain, String key) {
     return of(chain, key, () -> trustManagers(roots, false));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the warnings and errors (problems) found while converting one Compose file. */
+/** Collects the warnings and errors found while converting one Compose file, by YAML key path. */
 final class Findings {
   private static final int MAX_LINES = 500;
 
@@ -33,12 +33,10 @@ final class Findings {
     problems.putIfAbsent(path, path + ": " + text);
   }
 
-  /** Returns all warnings, the harmless ones last. */
   List<String> warnings() {
     return Stream.concat(lines(warnings).stream(), lines(harmless).stream()).toList();
   }
 
-  /** Whether any key below this path has an error. */
   boolean hasErrorBelow(String path) {
     return problems.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
   }

@@ -33,6 +33,7 @@ final class Mounts {
   List<Mount> read(Value service) {
     List<Mount> mounts = new ArrayList<>();
     service.get("volumes").items().forEach(volume -> add(mounts, mount(volume), volume));
+    // For secrets and configs.
     Payloads.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
     warnOfAnonymous(service);
     if (project.honours(service.get("tmpfs"))) {
@@ -48,7 +49,7 @@ final class Mounts {
     return mounts;
   }
 
-  /** Skips the local volumes that no service mounts, because only a mount creates one. */
+  /** Suppresses warnings about the keys of unmounted local volumes, which are never created. */
   void skipUnused() {
     project.model().get("volumes").entries().stream()
         .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.isCluster(volume))

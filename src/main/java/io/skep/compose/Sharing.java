@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Converts the Compose keys that share another container's namespaces or volumes. */
 record Sharing(Project project) {
-  /** A reference to another container. The service key is empty if it is outside the stack. */
+  /** A reference to another container; {@code service} is empty if that is outside the stack. */
   record Reference(Value origin, ContainerOption option, String service, String optionValue) {}
 
   List<Reference> references(Value service) {

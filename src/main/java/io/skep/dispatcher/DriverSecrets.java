@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds the values from secret driver plugins to task assignments. Nothing waits for a driver: the
  * task is sent immediately, and again when the values arrive. A value belongs to one task, and is
- * kept in memory only until the task has its container. Not thread-safe; owned by the dispatcher.
+ * kept in memory only until the task has its container. "Payloads" are the contents of all its
+ * secrets and configs. Not thread-safe; owned by the dispatcher.
  */
 final class DriverSecrets {
   /** The drivers have answered for a task. Carries no values, because messages may be logged. */
@@ -41,14 +42,9 @@ final class DriverSecrets {
   private final Set<TaskId> lostSecrets = new HashSet<>();
 
   private final Set<NodeId> unsupportedNodes = new HashSet<>();
-  private @Nullable TaskId delivering;
+  private @Nullable TaskId delivering; // The task that deliver() is sending right now.
 
-  /**
-   * Creates the supplier.
-   *
-   * @param onAnswered is called on any thread when a task's drivers have answered
-   * @param reject fails a task with an error on behalf of its agent
-   */
+  /** {@code onAnswered} runs on any thread; {@code reject} fails a task on its agent's behalf. */
   DriverSecrets(
       SecretDrivers drivers,
       Consumer<Answered> onAnswered,
@@ -58,7 +54,7 @@ final class DriverSecrets {
     this.reject = reject;
   }
 
-  /** Records whether the agent supports secret drivers, and whose secrets it has lost. */
+  /** Records whether the agent's Skep release supports drivers, and which tasks lost secrets. */
   void onRegistered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
     if (release == null || !release.supports(Feature.SECRET_DRIVERS)) {
       unsupportedNodes.add(node);

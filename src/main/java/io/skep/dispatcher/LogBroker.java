@@ -48,11 +48,8 @@ public final class LogBroker implements TaskLogs {
   private final Map<String, LogRequest> requests = new ConcurrentHashMap<>();
 
   /**
-   * Creates the broker.
-   *
-   * @param local reads the logs of this node
-   * @param blockingExecutor runs what blocks on slow clients; must allow blocking
-   * @param timeout how long a node may take to start sending
+   * {@code local} reads the logs of this node, {@code blockingExecutor} runs what blocks on slow
+   * clients, and {@code timeout} is how long a node may take to start sending.
    */
   public LogBroker(
       NodeId self,
@@ -75,6 +72,7 @@ public final class LogBroker implements TaskLogs {
 
   @Override
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
+    // Successive tasks may reuse one container.
     LogWindow window = LogWindow.of(live.current(), task, options);
     return read(window.owner(), window.options(), sink);
   }
@@ -98,7 +96,7 @@ public final class LogBroker implements TaskLogs {
     if (isDown(node)) {
       failUnavailable(id);
     } else {
-      send(node, new Frame.Logs(id, task, options, true))
+      send(node, new Frame.Logs(id, task, options, true)) // true: accepts compression
           .whenComplete(
               (delivered, failure) -> {
                 if (failure != null || !delivered) {
@@ -152,11 +150,8 @@ public final class LogBroker implements TaskLogs {
   }
 
   /**
-   * Receives a requested log from the control port.
-   *
-   * @param peer the sending node, as identified by its certificate
-   * @return whether the log was read to its end; false if either side closed it early; fails if no
-   *     log with this id was requested from this node
+   * Receives a log from the node {@code peer}, as identified by its certificate. Completes with
+   * false if either side closed it early; fails if this log was not requested from that node.
    */
   public CompletionStage<Boolean> receive(NodeId peer, String id, Source<ByteString, ?> body) {
     Materializer materializer = Materializer.matFromSystem(system);
@@ -207,7 +202,7 @@ public final class LogBroker implements TaskLogs {
       this.sink = sink;
     }
 
-    /** Marks the log as begun; returns true only the first time. */
+    /** Returns true only the first time. */
     synchronized boolean begin() {
       boolean first = !begun;
       begun = true;

@@ -13,10 +13,7 @@ import io.skep.state.Versioned;
 public final class PolicyFingerprint {
   private PolicyFingerprint() {}
 
-  /**
-   * Returns a string that is the same on all managers, and changes with the swarm's spec and root
-   * CAs, its managers and its removed nodes.
-   */
+  /** Returns the same on all managers. Covers the swarm spec, CAs, managers and removed nodes. */
   public static String of(LiveView live) {
     SwarmView view = live.current();
     Versioned<Cluster> cluster = view.cluster();

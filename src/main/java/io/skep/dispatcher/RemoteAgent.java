@@ -135,7 +135,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
           forward(
               new DispatcherMessage.Reports(
                   node, reports.batch(), reports.reports(), getContext().getSelf()));
-      case Frame.Leave leave ->
+      case Frame.Leave leave -> // The node leaves the swarm; "stopping": its tasks still run.
           forward(
               leave.stopping()
                   ? new DispatcherMessage.Leaving(node)
@@ -146,7 +146,9 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
                   node, applied.version(), applied.repairs(), getContext().getSelf()));
       case Frame.Answer answer -> onAnswer(answer);
       case Frame.Pace confirmed -> onPace(confirmed);
+      // Whom the node's gossip reaches.
       case Frame.Neighbours neighbours -> onNeighbours(neighbours);
+      // Its Skep daemon restarts; tasks keep running.
       case Frame.Stop stop -> forward(new DispatcherMessage.Stopping(node));
       case Frame.Assign f -> ignoreManagerFrame(f);
       case Frame.Networks f -> ignoreManagerFrame(f);
@@ -174,7 +176,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
 
   /** Replies immediately, so that each side wakes up once for both heartbeats. */
   private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
-    if (heartbeat.well()) {
+    if (heartbeat.well()) { // The node is healthy; "conditions" are faults, such as a full disk.
       forward(
           new DispatcherMessage.Heartbeat(
               node, getContext().getSelf(), heartbeat.at(), heartbeat.conditions()));
@@ -234,6 +236,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
+  /** Registers the agent with the leader's dispatcher; {@code lacking}: tasks that lost secrets. */
   private Behavior<AgentMessage> onAdmitted(Admitted admitted) {
     dispatcher = admitted.dispatcher();
     Frame.Register register = pendingRegistration;
@@ -281,10 +284,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return this;
   }
 
-  /**
-   * Sends a frame. Ends the session if the agent does not keep up; the agent gets all assignments
-   * again when it reconnects.
-   */
+  /** Ends the session if the agent cannot keep up; on reconnecting it gets all assignments. */
   private Behavior<AgentMessage> send(Frame frame) {
     resetHeartbeatTimer();
     return out.send(frame) ? this : end("the agent does not keep up");

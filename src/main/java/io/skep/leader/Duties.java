@@ -59,7 +59,9 @@ import java.util.function.Supplier;
 
 /**
  * Lists the leader's control loops ("duties"). A duty keeps no state that it cannot rebuild from
- * the view of the swarm, so it may stop at any point: when it fails, or when the leader changes.
+ * the view (the swarm's state), so it may stop at any point: when it fails, or when the leader
+ * changes. A {@link Term} holds what duties use during one Raft term; its {@code timed} commands
+ * have a timeout.
  */
 public final class Duties {
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(3);
@@ -72,11 +74,11 @@ public final class Duties {
   /**
    * The parts of this manager that duties need, besides the {@link Term}.
    *
-   * @param clocks the clock readings of all nodes
    * @param refusals counts commands that are rejected repeatedly
-   * @param trail empty if the audit trail is off
-   * @param discovery the discovery backends to which the managers' addresses are published
+   * @param trail where a copy of the audit log is written; empty for nowhere
+   * @param discovery the backends to which the managers' addresses are published
    * @param output the stored output of failed tasks; completes once that store is open
+   * @param questions sends requests to the nodes' agents
    * @param packetSizes creates the check that detects lost large packets (MTU problems)
    */
   public record ManagerContext(
@@ -95,12 +97,12 @@ public final class Duties {
       TransferProgress progress) {}
 
   /**
-   * The parts of the daemon that duties need. They outlive the daemon's membership in a swarm.
+   * The parts of the Skep daemon that duties need. They outlive its membership in a swarm.
    *
    * @param metrics counts each event, on the one manager that has written it
-   * @param traces empty if no traces are sent
    * @param leases the leases of one-off tasks, which the API renews
    * @param drivers the cluster volume drivers on this host
+   * @param logins tests registry credentials
    */
   public record DaemonContext(
       ViewListener metrics,
@@ -122,11 +124,7 @@ public final class Duties {
             LoginCheck.NONE);
   }
 
-  /**
-   * The inputs of the autoscaler and the image tracker.
-   *
-   * @param interval the time between two load measurements of a service
-   */
+  /** The inputs of the autoscaler, which measures at {@code interval}, and the image tracker. */
   public record AutomationSources(
       Function<LiveView, LoadSource> loads, Duration interval, DigestSource digests) {}
 
@@ -198,6 +196,7 @@ public final class Duties {
                 planner, term.view(), term.commands(), term.committed(), term.clock()));
   }
 
+  /** Returns a duty that has the nodes' agents carry out jobs, such as pulling images. */
   private static Duty<?> nodeWork(
       String name, Term term, ManagerContext manager, Supplier<List<NodeWork<?>>> works) {
     return Duty.of(

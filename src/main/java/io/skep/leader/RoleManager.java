@@ -48,7 +48,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** The interval while nothing differs; only a safeguard, because changes trigger a check. */
+  /** The interval while all is consistent; only a safeguard, because changes trigger a check. */
   private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
 
   sealed interface Message {}
@@ -65,15 +65,12 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private final Leadership.Subscription subscription;
   private final ViewListener listener;
 
-  /**
-   * The statuses found by the previous check. A change of reachability is recorded only if two
-   * checks agree, to ignore short interruptions.
-   */
+  /** A new reachability is recorded only if two checks agree, to ignore short outages. */
   private Map<NodeId, ManagerStatus> previousStatuses = Map.of();
 
   private boolean busy;
 
-  /** Whether something has differed, or may have changed, since the last check began. */
+  /** Whether the last check found a mismatch, or something may have changed since it began. */
   private boolean recheckSoon;
 
   private RoleManager(
@@ -152,9 +149,8 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   }
 
   /**
-   * Whether a member should stay in the group. A member that is not in the view was removed from
-   * the swarm and must not keep its vote. The exception is the first manager, before the swarm has
-   * any node objects.
+   * Whether a member should stay in the group. One without a node object was removed from the swarm
+   * and must not keep its vote. The exception is the first manager, before any node object exists.
    */
   private boolean shouldBeMember(Manager member) {
     SwarmView view = live.current();

@@ -13,9 +13,8 @@ final class ThreadedDuty {
   private ThreadedDuty() {}
 
   /**
-   * Returns an actor that starts the work, and stops the work when the actor stops or restarts.
-   *
-   * @param start takes a callback for fatal failures, starts the work, and returns a stop action
+   * Returns an actor that runs the work until the actor stops or restarts. {@code start} takes a
+   * callback for fatal failures, starts the work, and returns an action that stops it.
    */
   static Behavior<Throwable> of(Function<Consumer<Throwable>, Runnable> start) {
     return Behaviors.setup(

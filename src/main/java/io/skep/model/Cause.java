@@ -7,10 +7,8 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * The cause of an event: either an external command or an earlier event.
- *
- * <p>Its text form is {@code command:ID WORDS}, with a request's ID and description, or {@code
- * event:INDEX}.
+ * The cause of an event: either an external command or an earlier event. Its text form is {@code
+ * command:REQUEST_ID DESCRIPTION} or {@code event:INDEX}, with an index in the event log.
  */
 public record Cause(@JsonValue String value) {
   private static final String EVENT = "event:";
@@ -32,19 +30,16 @@ public record Cause(@JsonValue String value) {
     return new Cause(COMMAND + requestId + " " + description);
   }
 
-  /** Returns the cause for an earlier event, by its index in the log. */
   public static Cause event(long index) {
     return new Cause(EVENT + index);
   }
 
-  /** Returns the index of the causing event; empty if the cause is a command. */
   public OptionalLong eventIndex() {
     return value.startsWith(EVENT)
         ? OptionalLong.of(Long.parseLong(value.substring(EVENT.length())))
         : OptionalLong.empty();
   }
 
-  /** Returns the ID of the request that sent the command; empty if the cause is an event. */
   public Optional<String> requestId() {
     return value.startsWith(COMMAND)
         ? Optional.of(value.substring(COMMAND.length()).split(" ", 2)[0])

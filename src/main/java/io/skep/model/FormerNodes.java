@@ -4,10 +4,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The swarm's nodes and services before a restore from backup. The new manager's agent uses them to
- * recognise containers that the old swarm left on its host.
+ * The swarm's node IDs and services before a restore from backup. The new manager's agent uses them
+ * to recognise containers that the old swarm left on its host.
  *
- * @param nodes the node IDs
  * @param services each service's stop grace period in nanoseconds (0 for the default), by ID
  */
 public record FormerNodes(Set<String> nodes, Map<String, Long> services) {

@@ -21,7 +21,6 @@ public final class Immutable {
     return map == null ? null : unmodifiable(map);
   }
 
-  /** Returns a copy sorted by key; empty for null. */
   public static <V> Map<String, V> sortedOrEmpty(@Nullable Map<String, V> map) {
     return map == null ? Collections.emptySortedMap() : unmodifiable(map);
   }

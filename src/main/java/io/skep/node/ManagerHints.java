@@ -20,17 +20,14 @@ public final class ManagerHints {
   private volatile List<String> given = List.of();
   private volatile List<String> discovered = List.of();
 
-  /** Replaces the addresses that the operator has given. */
   public void setGiven(List<String> addresses) {
     given = List.copyOf(addresses);
   }
 
-  /** Replaces the addresses from the discovery sources. */
   public void setDiscovered(List<String> addresses) {
     discovered = List.copyOf(addresses);
   }
 
-  /** Records the address that a manager has announced for itself. */
   public void announce(NodeId manager, String address) {
     announced.put(manager, address);
   }

@@ -49,7 +49,11 @@ public final class DrainDataRule {
         .toList();
   }
 
-  /** Whether a task with this spec would start on another node, without its data on this one. */
+  /**
+   * Whether a task with this spec would start on another node, without its data on this one. Under
+   * the policy Never it waits for its node, and under Freely it needs no data. A volume's "home" is
+   * the node with its current data.
+   */
   public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
     DataPolicy policy = view.dataPolicy(spec, node);
     List<String> volumes =

@@ -43,7 +43,7 @@ final class DrainPace {
     return config.parallelism() == 0 ? Long.MAX_VALUE : config.parallelism();
   }
 
-  /** Whether the replacement starts first. Never with data: clients would write to two copies. */
+  /** Whether the replacement starts first. Never with volume data, which would then diverge. */
   boolean startsFirst(SlotTask task) {
     return UpdateOrder.START_FIRST.is(config.order())
         && !hasLocalData(task)
@@ -68,6 +68,7 @@ final class DrainPace {
                     .isPresent());
   }
 
+  /** Whether the task is tied to local volumes ("homes"); under the policy Freely it never is. */
   boolean hasLocalData(SlotTask task) {
     return !(DataPolicy.of(service.service().spec()) instanceof DataPolicy.Freely)
         && !service
@@ -141,7 +142,7 @@ final class DrainPace {
                             || awaitedDrainedNode(task).isPresent()));
   }
 
-  /** Returns the drained node for which a task waits indefinitely, because its data are there. */
+  /** Returns the drained node that has the task's data, if the task waits for it forever. */
   Optional<NodeId> awaitedDrainedNode(SlotTask task) {
     SwarmView view = service.view();
     LocalData data = new LocalData(view);

@@ -18,7 +18,6 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
   private static final Comparator<SlotTask> BY_AGE =
       Comparator.comparingLong(task -> task.entry().createdIndex());
 
-  /** Sorts slots by number, then by node. */
   static final Comparator<Slot> ORDER =
       Comparator.comparingLong(Slot::number).thenComparing(slot -> String.valueOf(slot.node()));
 
@@ -66,7 +65,6 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return sorted;
   }
 
-  /** Returns the tasks that should run. */
   List<SlotTask> desiredTasks() {
     return tasks.stream().filter(SlotTask::isWanted).toList();
   }
@@ -75,12 +73,11 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.getLast();
   }
 
-  /** Whether one of the tasks is running and should be. */
+  /** Whether one of the tasks is running, and is also desired to run. */
   boolean isRunning() {
     return tasks.stream().anyMatch(task -> task.task().isRunning());
   }
 
-  /** Whether a newer task than this one should run in the slot. */
   boolean hasWantedAfter(SlotTask task) {
     return tasks.stream().anyMatch(other -> other.isWanted() && BY_AGE.compare(other, task) > 0);
   }

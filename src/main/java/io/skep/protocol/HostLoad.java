@@ -5,10 +5,8 @@ import io.skep.model.image.DiskUse;
 import java.util.List;
 
 /**
- * A host's load, memory and disk usage: the response to {@link AgentQuestion.ReadLoad}.
- *
- * @param load the load averages of 1, 5 and 15 minutes
- * @param memoryUsed in bytes, without the caches that the kernel can drop
+ * A host's load averages of 1, 5 and 15 minutes, and its memory and disk usage: the response to
+ * {@link AgentQuestion.ReadLoad}. Memory is in bytes, and droppable caches do not count as used.
  */
 public record HostLoad(List<Double> load, long memoryUsed, long memoryTotal, List<Disk> disks)
     implements AgentAnswer {
@@ -20,7 +18,7 @@ public record HostLoad(List<Double> load, long memoryUsed, long memoryTotal, Lis
     disks = disks.stream().limit(MAX_DISKS).toList();
   }
 
-  /** The usage of the file system that holds a directory of the engine or the daemon. */
+  /** The usage of the file system that holds a directory of Docker Engine or the Skep daemon. */
   public record Disk(String path, DiskUse use) {
     public Disk {
       path = PlainText.shortened(path, MAX_PATH_LENGTH);

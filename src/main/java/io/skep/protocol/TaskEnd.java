@@ -14,10 +14,8 @@ public record TaskEnd(
   public static final int MAX_PER_NODE = 128;
 
   /**
-   * A socket that a probe did not reach.
-   *
-   * @param client the task that sent the probe; empty for a client of the routing mesh
-   * @param onlyLarge whether only large packets were lost
+   * A socket that a probe from the task {@code client} (empty for a client of the routing mesh) did
+   * not reach. With {@code onlyLarge}, only large packets were lost.
    */
   public record Lost(TaskEnd end, String client, boolean onlyLarge) {}
 

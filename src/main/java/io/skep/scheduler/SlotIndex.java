@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds the tasks of a slot without scanning the whole service. A service is indexed on the first
- * lookup, which only happens during an update, and stays indexed until the service changes.
+ * Finds the tasks of a slot (replica) without scanning the whole service. A service is indexed on
+ * the first lookup, which only happens during an update, and stays indexed until it changes.
  */
 final class SlotIndex {
   private final Map<ServiceId, Map<Long, Set<TaskId>>> services = new HashMap<>();

@@ -85,10 +85,7 @@ final class SpreadTree {
       return best == null ? candidates.poll() : best.take();
     }
 
-    /**
-     * Updates the branches on the path of the last {@link #take}, which are still at the heads of
-     * their heaps.
-     */
+    /** Updates the branches on the path of the last {@link #take}, which still head their heaps. */
     private void placed(Candidate candidate, boolean hasCapacity) {
       tasks++;
       Branch best = available.poll();
@@ -115,12 +112,10 @@ final class SpreadTree {
   private SpreadTree() {}
 
   /**
-   * Creates the tree for a group of tasks.
+   * Creates the tree for a group of tasks, from {@code all} nodes in the order that breaks ties.
    *
-   * @param all the nodes, in the order that breaks ties
    * @param penalty the number of recent failures; nodes with a lower one are preferred
-   * @param preferred a node that wins among those with equally many tasks of the service; may be
-   *     null
+   * @param preferred a node that wins among those with equally many tasks of the service
    */
   static SpreadTree of(
       Collection<NodeInfo> all,

@@ -13,8 +13,8 @@ import java.time.Instant;
  * @param index the event before which the swarm's state can no longer be restored; 0 if none
  * @param time when that event was written
  * @param events how many events have lost their content
- * @param isAhead whether the horizon is still ahead of the view that has this record, so that the
- *     view was computed from incomplete events and may lack objects
+ * @param isAhead whether the replayed state that holds this record has not reached the horizon yet,
+ *     so that it was computed from incomplete events and may lack objects
  * @param archived the index of the last archived event; 0 if there is none
  */
 public record Horizon(long index, Instant time, long events, boolean isAhead, long archived) {

@@ -17,7 +17,8 @@ import org.pcollections.PSet;
 
 /**
  * The records of all local volumes that services have used, one for each volume and node. {@link
- * DataHomes} says which node has a slot's current data, and {@link LocalData} joins the two.
+ * DataHomes} says which node has the current data (the "home") of each slot (replica), and {@link
+ * LocalData} joins the two.
  *
  * @param byName the records by volume name and node
  * @param namesByService the names of the volumes that each service has used on any node
@@ -29,7 +30,6 @@ public record VolumeRecords(
   private static final Comparator<VolumeRecord> ORDER =
       Comparator.comparing(VolumeRecord::name).thenComparing(each -> each.host().id());
 
-  /** Returns all records, sorted by name and node. */
   public List<VolumeRecord> all() {
     return byName.values().stream()
         .flatMap(nodes -> nodes.values().stream())
@@ -76,8 +76,8 @@ public record VolumeRecords(
   }
 
   /**
-   * Adds a record for each named volume that only {@code homes} knows, because the state that an
-   * older release stored in place of its events has no records.
+   * Adds a record for each named volume that only {@code homes} knows. Needed because the state
+   * snapshots with which older releases replaced pruned events contain no volume records.
    */
   VolumeRecords withMissingFrom(DataHomes homes) {
     VolumeRecords all = this;
@@ -94,7 +94,7 @@ public record VolumeRecords(
                   slot.getKey(),
                   home.source(),
                   SlotUse.Loss.NONE);
-          if (!home.isNamed()
+          if (!home.isNamed() // isNamed: declared by a label, but not used yet
               && LocalVolumes.isVolumeName(home.volume())
               && record.users().stream().noneMatch(user::sameAs)) {
             all = all.with(record.with(user));

@@ -20,9 +20,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * A scheduler for Pekko that sleeps until the next timer is due. Pekko's own wakes at each tick.
- *
- * <p>A timer is never early, and at most {@code pekko.scheduler.tick-duration} late: deadlines are
+ * A scheduler for Pekko that sleeps until the next timer is due, instead of waking at each tick. A
+ * timer is never early, and at most {@code pekko.scheduler.tick-duration} late: deadlines are
  * rounded up to multiples of it, so that timers fire together. Thread-safe.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {

@@ -9,7 +9,6 @@ import java.util.List;
  * be temporary are thrown as {@link EngineException} instead.
  *
  * @param statuses the states that the task went through, in order; empty if nothing changed
- * @param unhealthy whether the container must be stopped; see {@link #UNHEALTHY}
  * @param waitReason what the task is waiting for; empty if nothing, or if only the leader knows
  */
 public record StepResult(List<TaskStatus> statuses, boolean unhealthy, String waitReason) {

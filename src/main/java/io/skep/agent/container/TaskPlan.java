@@ -3,11 +3,9 @@ package io.skep.agent.container;
 import io.skep.model.spec.TaskState;
 
 /**
- * The next step of a task, computed from its desired state and the state it has reached.
- *
- * <p>This follows SwarmKit's task model. If the desired state is SHUTDOWN or later, the task is
- * shut down. If the desired state has been reached, nothing is done. Otherwise the task advances by
- * one step.
+ * The next step of a task, computed from its desired state and the state it has reached, as in
+ * SwarmKit. If the desired state is SHUTDOWN or later, the task is shut down. If the desired state
+ * has been reached, nothing is done. Otherwise the task advances by one step.
  */
 public sealed interface TaskPlan {
   /** Do nothing until something changes. */

@@ -46,7 +46,6 @@ final class FileChunk {
     out.write(hash);
   }
 
-  /** Writes the marker that ends the list of a file's chunks. */
   static void writeEnd(DataOutputStream out) throws IOException {
     out.writeInt(0);
   }

@@ -34,7 +34,7 @@ record FileStatus(
 
   private static final long STATX_ATTR_MOUNT_ROOT = 0x2000;
 
-  /** Reads a {@code struct statx}. */
+  /** Reads a {@code struct statx}, by the field offsets in {@code linux/stat.h}. */
   static FileStatus of(ByteBuffer statx) {
     return new FileStatus(
         Short.toUnsignedInt(statx.getShort(28)),
@@ -43,7 +43,7 @@ record FileStatus(
         Integer.toUnsignedLong(statx.getInt(16)),
         statx.getLong(32),
         statx.getLong(40),
-        statx.getLong(48) * 512,
+        statx.getLong(48) * 512, // stx_blocks
         time(statx, 64),
         time(statx, 112),
         time(statx, 96),

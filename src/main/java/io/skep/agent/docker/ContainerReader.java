@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Parses the engine's JSON descriptions of containers. */
+/** Parses Docker Engine's JSON descriptions of containers. */
 final class ContainerReader {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 

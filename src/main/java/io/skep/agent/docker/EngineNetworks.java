@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A client for the engine's {@code /networks} API. Networks are passed as the engine's JSON. */
+/** A client for Docker Engine's {@code /networks} API. Networks are passed as the engine's JSON. */
 final class EngineNetworks {
   private static final Set<String> ENDED_STATES = Set.of("exited", "dead", "removing");
 
@@ -37,7 +37,7 @@ final class EngineNetworks {
     return api.version().isAtLeast(EngineApiVersion.GATEWAY_PRIORITY);
   }
 
-  /** Returns the engine's {@code default-address-pools}; a missing node if it has the defaults. */
+  /** Returns {@code default-address-pools}; a Jackson MissingNode if they are not configured. */
   JsonNode defaultAddressPools() {
     return api.get("/info", QueryString.NONE).path("DefaultAddressPools");
   }
@@ -91,13 +91,11 @@ final class EngineNetworks {
     return !members(network).stream().allMatch(EngineNetworks::isEndedTask);
   }
 
-  /** Whether a listed container belongs to a task and has ended. */
   static boolean isEndedTask(JsonNode container) {
     return container.path("Labels").has(TaskLabels.TASK_ID)
         && ENDED_STATES.contains(container.path("State").asText());
   }
 
-  /** Lists the containers in a network, running or not. */
   private List<JsonNode> members(JsonNode network) {
     QueryString query = QueryString.of("all", 1).and("filters", filter("network", name(network)));
     return api.get("/containers/json", query).valueStream().toList();

@@ -9,15 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** The images of an engine. All methods block, and throw {@link EngineException}. */
+/** The images of a Docker Engine. All methods block, and throw {@link EngineException}. */
 public interface ImageStore {
   /** Maps the ID of every image, including intermediate ones, to its parent's ID or to "". */
   Map<String, String> parents();
 
-  /** Finds an image by name or ID. */
   Optional<LocalImage> find(String reference);
 
-  /** Lists the images with a pinned tag, under which Skep stores images that have no registry. */
+  /** Lists the images that Skep has tagged ("pinned") because they are in no registry. */
   default List<LocalImage> pinned() {
     return List.of();
   }

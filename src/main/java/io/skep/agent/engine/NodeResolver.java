@@ -14,10 +14,8 @@ public final class NodeResolver {
 
   /**
    * Changes the body of {@code POST /containers/create}, so that the container queries this node's
-   * DNS server first. Labels record that address and the servers that the user requested.
-   *
-   * @param overlays must not be empty
-   * @param hasOtherNetworks whether the container is also in other networks
+   * DNS server first. Labels record that address and the servers that the user requested. {@code
+   * overlays} must not be empty.
    */
   public static void addTo(
       ObjectNode container, List<EngineOverlay> overlays, boolean hasOtherNetworks) {
@@ -57,10 +55,8 @@ public final class NodeResolver {
   }
 
   /**
-   * Returns the address of this node's DNS server in a container's settings; empty for none.
-   *
-   * @param dns the container's name servers on the engine
-   * @param legacyAddresses see {@link #legacyAddresses}
+   * Returns the address of this node's DNS server among a container's name servers ({@code dns});
+   * empty for none. Containers created by Skep 0.2.0 have no label that states the address.
    */
   public static String addressOf(JsonNode labels, List<String> dns, Set<String> legacyAddresses) {
     String first = dns.isEmpty() ? "" : dns.getFirst();
@@ -86,7 +82,6 @@ public final class NodeResolver {
     return gateways;
   }
 
-  /** Returns the name servers that the user requested, from a container's labels. */
   public static List<String> userServers(JsonNode labels) {
     String servers = labels.path(TaskLabels.NAME_SERVERS).asText("");
     return servers.isEmpty() ? List.of() : List.of(servers.split(","));

@@ -29,7 +29,6 @@ public final class ContainerProcesses {
 
   /** A container's process; PID 0 if it has ended. The start time tells reused PIDs apart. */
   public record ContainerProcess(String container, long pid, long startTicks) {
-    /** Whether the container had a process at the last check. */
     public boolean isRunning() {
       return pid != 0;
     }

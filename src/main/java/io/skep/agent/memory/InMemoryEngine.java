@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory engine for tests. Its containers behave as the {@link Program} of their image says.
- * The caller controls the clock; {@link #tick} applies everything that is due. Thread-safe.
+ * An in-memory Docker Engine for tests. Containers behave as the {@link Program} of their image
+ * says. The caller controls the clock; {@link #tick} applies everything that is due. Thread-safe.
  */
 public final class InMemoryEngine implements Engine {
   private final InstantSource clock;
@@ -52,7 +52,6 @@ public final class InMemoryEngine implements Engine {
     this.clock = clock;
   }
 
-  /** Adds an image whose containers run this program. */
   public synchronized InMemoryEngine withImage(String image, Program program) {
     images.put(image, program);
     return this;
@@ -77,7 +76,7 @@ public final class InMemoryEngine implements Engine {
         () -> containers.values().stream().flatMap(it -> it.user(volume).stream()).toList());
   }
 
-  /** Returns the labels and the program of the container with this name. */
+  /** Describes a container as a writer of volumes: its labels and the program in its spec. */
   public synchronized Optional<VolumeWriter> writer(String container) {
     return Optional.ofNullable(containers.get(container))
         .map(
@@ -142,7 +141,6 @@ public final class InMemoryEngine implements Engine {
             });
   }
 
-  /** Adds a line to the output of a container. */
   public synchronized void write(String name, boolean stderr, byte[] line) {
     find(name).ifPresent(container -> container.write(stderr, line));
   }
@@ -152,7 +150,6 @@ public final class InMemoryEngine implements Engine {
     return log.calls();
   }
 
-  /** Returns all containers, running or not. */
   public synchronized List<ContainerView> containers() {
     return containers.values().stream().map(MemoryContainer::view).toList();
   }
@@ -365,7 +362,7 @@ public final class InMemoryEngine implements Engine {
     Fault fault;
     synchronized (this) {
       Fault scripted = log.recordCall(operation, target);
-      fault = unreachable ? Fault.NOT_HEARD : scripted;
+      fault = unreachable ? Fault.NOT_HEARD : scripted; // NOT_HEARD: the request is lost
       if (fault == null || fault == Fault.ANSWER_LOST) {
         T result = work.get();
         if (fault == null) {

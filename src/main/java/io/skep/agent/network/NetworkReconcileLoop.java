@@ -17,16 +17,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The loop that reconciles a node's networks. A round runs after each update from the managers,
- * after each container event, and periodically, as others may change the settings too. Thread-safe.
+ * after each container event, and periodically, as other programs may change the kernel's network
+ * settings too. Thread-safe.
  */
 final class NetworkReconcileLoop {
   // Operators know these log lines, and configure their level, under the name NodeNetworks.
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
 
-  /** The interval for reading the kernel's settings if their changes are not notified. */
+  /** The interval for reading the kernel's settings if it sends no change notifications. */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-  /** The interval if changes are notified; still needed, as a few settings send no notification. */
+  /** The interval if it sends notifications; still needed, as a few settings cause none. */
   private static final Duration MIN_MONITORED_INTERVAL = Duration.ofSeconds(15);
 
   /** The interval grows to this value while nothing happens. */
@@ -48,9 +49,8 @@ final class NetworkReconcileLoop {
 
   interface Reconciler {
     /**
-     * Reconciles everything once, and returns the changes by others that it has repaired.
-     *
-     * @param readKernel whether to read the kernel's settings, rather than trust the last write
+     * Runs a round, and describes the changes by other programs that it repaired. Unless {@code
+     * readKernel} is set, it assumes that the kernel still has the settings last written.
      */
     List<String> reconcile(NetworkState desired, boolean readKernel)
         throws InterruptedException, IOException;
@@ -61,7 +61,7 @@ final class NetworkReconcileLoop {
     /** Whether the last round has left work for another. */
     boolean isUnfinished();
 
-    /** Whether the kernel currently notifies all changes, or there is nothing to reconcile. */
+    /** Whether the kernel currently reports all changes, or there is nothing to reconcile. */
     boolean isMonitoring();
   }
 
@@ -112,10 +112,10 @@ final class NetworkReconcileLoop {
             && update.networks().isEmpty()
             && pendingState.services().keySet().containsAll(update.removed());
     pendingState = pendingState.with(update);
-    if (update.complete()) {
+    if (update.complete()) { // A full snapshot, not a delta.
       reportedVersion = -1; // A new leader does not know which version is applied.
     }
-    if (update.more()) {
+    if (update.more()) { // More parts of this update follow.
       return List.of();
     }
     List<String> removed =
@@ -136,7 +136,7 @@ final class NetworkReconcileLoop {
     return state;
   }
 
-  /** Why rounds keep failing; empty if they do not. */
+  /** Returns why rounds keep failing; empty if they do not. */
   synchronized String problem() {
     return problem;
   }

@@ -5,7 +5,7 @@ import io.skep.protocol.Frame;
 import io.skep.protocol.FrameStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Messages to {@link AgentLink} from its own connection attempts and sessions. */
+/** Messages to an agent's {@link AgentLink} from its connections (sessions) to managers. */
 sealed interface LinkUpdate extends AgentLink.Message {
   /** A connection attempt has succeeded, and needs an actor for its session. */
   record Open(long attempt, FrameStream.Out out, ActorRef<ActorRef<DispatcherMessage>> replyTo)
@@ -23,7 +23,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
   record ClocksReceived(ActorRef<DispatcherMessage> session, Frame.Clocks clocks)
       implements LinkUpdate {}
 
-  /** The manager has sent assignments, so it leads. */
+  /** The manager has sent task assignments, so it is the leader. */
   record AssignmentsReceived(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
   record Failed(long attempt, String reason) implements LinkUpdate {}
@@ -32,9 +32,9 @@ sealed interface LinkUpdate extends AgentLink.Message {
 
   enum Timer implements LinkUpdate {
     RETRY,
-    DOUBTFUL_LEADER,
-    NO_LEADER,
-    STAND_BY
+    DOUBTFUL_LEADER, // Accept a reported leader that was unreachable or has an old term.
+    NO_LEADER, // Leave a manager that neither leads nor knows the leader.
+    STAND_BY // Open the standby sessions.
   }
 
   /** A session has started with, or changed to, this factor on heartbeat intervals. */

@@ -27,9 +27,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Authenticates and authorizes every client request, whether this daemon, the leader or a Docker
- * engine will answer it. A trusted client, such as root on the socket, skips the permission checks,
- * but may still need a second person's approval. See {@code docs/access.md}.
+ * Authenticates and authorizes every client request, whether this Skep daemon, the leader or a
+ * Docker Engine will answer it. A trusted client, such as root on the socket, skips the permission
+ * checks, but may still need a second person's approval. A route's {@link Scope} says for which
+ * objects the client needs permissions; LOCAL routes issue the dashboard's login links. See {@code
+ * docs/access.md}.
  */
 public final class AccessControl implements RequestFilter {
   /** The header that passes the client's credential fingerprint to the container-create handler. */
@@ -89,6 +91,7 @@ public final class AccessControl implements RequestFilter {
     }
     boolean trusted = identities.isTrusted(request.principal());
     if (VolumeScope.isVolumePath(request.target())) {
+      // Local or cluster volume?
       volumes.decide(request, trusted ? Rights.ALL : identities.rights(request.principal()));
       rule = RouteRule.of(request);
     }
@@ -108,11 +111,12 @@ public final class AccessControl implements RequestFilter {
       RequestActions actions =
           authorizer(request, rule).authorize(gate, swarm, container, tasks.engines()::isLocal);
       approvals.require(request, rule, swarm, actions);
-    } else if (identities.policy().ca() != null
+    } else if (identities.policy().ca() != null // Access control is on.
         && rule.kind() != Kind.ACCESS
         && ApprovalFilter.appliesTo(rule)) {
-      // Catch up with the leader first, except for networks and for dry runs that accept stale
-      // data, because local networks and such dry runs must work without a leader.
+      // Catch up with the leader first for objects of the swarm ("shared"), except for networks and
+      // for dry runs that accept stale data: local networks and such dry runs must work without a
+      // leader.
       boolean acceptsStale =
           ApprovalFilter.isDryRun(request, rule) && Gate.acceptsStale(request.head().headers());
       if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !acceptsStale) {
@@ -122,7 +126,7 @@ public final class AccessControl implements RequestFilter {
           request, rule, swarm, RequestReaders.read(request, rule, swarm, container, Rights.ALL));
     }
     if (rule.scope() == Scope.APPROVAL) {
-      ApprovalFilter.queueDecision(request, rule);
+      ApprovalFilter.queueDecision(request, rule); // Waits for requests using the approval.
     }
     Optional<ApiResponse> composeResponse =
         compose.intercept(
@@ -181,7 +185,6 @@ public final class AccessControl implements RequestFilter {
     }
   }
 
-  /** Returns the task container that the request targets; empty if it targets none. */
   private Optional<TaskContainer> findTaskContainer(
       IncomingRequest request, RouteRule rule, ActiveSwarm swarm) {
     return switch (rule.scope()) {

@@ -7,7 +7,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
-/** Bearer tokens of 256 random bits. Only their fingerprints are stored. */
+/** Bearer tokens of 256 random bits. Only their fingerprints (SHA-256) are stored. */
 final class Tokens {
   static final String PREFIX = "skep_";
   private static final SecureRandom RANDOM = new SecureRandom();

@@ -55,7 +55,7 @@ final class EventStream {
   /** The swarm's state before the next event, to resolve IDs to names; null without summaries. */
   private @Nullable SwarmView summaryView;
 
-  private Masking masking = Masking.ON;
+  private Masking masking = Masking.ON; // Hides credentials in summaries.
   private @Nullable CloudEvents envelope;
 
   EventStream(
@@ -76,17 +76,14 @@ final class EventStream {
     return this;
   }
 
-  /** Wraps each event as a CloudEvent. */
   EventStream asCloudEvents(CloudEvents cloudEvents) {
     envelope = cloudEvents;
     return this;
   }
 
   /**
-   * Returns the events with an index greater than {@code after}.
-   *
-   * @param scanAfter the index after which to begin scanning, for filters that need earlier events
-   * @param follow whether to wait for new events; otherwise the stream ends with the log
+   * Returns the events with an index greater than {@code after}; with {@code follow}, also future
+   * ones. Scanning begins after {@code scanAfter}, for filters that need earlier events.
    */
   Source<ByteString, NotUsed> stream(long scanAfter, long after, boolean follow) {
     long end = follow ? Long.MAX_VALUE : audit.lastIndex().getAsLong();
@@ -170,7 +167,6 @@ final class EventStream {
             diskExecutor);
   }
 
-  /** Returns a message with an ID and no data. */
   private static String idMessage(long index) {
     return "id: " + index + "\n\n";
   }

@@ -26,10 +26,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /events}: merges the events of the engine and of the swarm into one stream.
- *
- * <p>The request is sent to the engine first, so that invalid requests get the engine's error
- * message.
+ * {@code GET /events}: merges the events of the Docker Engine and of the swarm into one stream. The
+ * request goes to the engine first, so that invalid requests get the engine's error message.
  */
 public final class EventsHandler implements Handler {
 
@@ -67,7 +65,7 @@ public final class EventsHandler implements Handler {
   /** The result of catching up with the leader: an exception, or null on success. */
   private record CatchUp(Instant requestedAt, @Nullable Throwable failure) {}
 
-  /** Waits for the swarm's view to catch up, unless only events of the engine are requested. */
+  /** Waits for this manager to catch up with the leader, unless no swarm events are wanted. */
   private CompletionStage<CatchUp> catchUp(ApiRequest request) {
     Instant requestedAt = clock.instant();
     return wantsSwarmEvents(request)
@@ -77,6 +75,7 @@ public final class EventsHandler implements Handler {
 
   private static boolean wantsSwarmEvents(ApiRequest request) {
     try {
+      // 500: the status if malformed
       return !new SwarmEventFilter(request.filters(500)).excludesSwarm();
     } catch (ApiException unreadable) {
       return false; // the engine will refuse the request

@@ -25,10 +25,8 @@ final class ReadIndexQuery {
   private @Nullable CompletableFuture<OptionalLong> next;
 
   /**
-   * Creates a query.
-   *
-   * @param leader the control address of the leader, if it is another manager
-   * @param queryManager queries a manager; empty if that manager is not the leader
+   * {@code leader} supplies the leader's address, if that is another manager. {@code queryManager}
+   * yields an empty result if the manager at an address is not the leader.
    */
   ReadIndexQuery(
       Supplier<Optional<InetSocketAddress>> leader,
@@ -37,10 +35,7 @@ final class ReadIndexQuery {
     this.queryManager = queryManager;
   }
 
-  /**
-   * The index of the last event at some time after this call; empty if no leader responds. Never
-   * fails.
-   */
+  /** Never fails; empty if no leader responds. The index is read after this call began. */
   CompletionStage<OptionalLong> query() {
     CompletableFuture<OptionalLong> result;
     synchronized (this) {

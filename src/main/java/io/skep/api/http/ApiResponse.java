@@ -10,10 +10,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The response to an API request.
- *
- * @param contentType value of the {@code Content-Type} header; if empty, the header is left out
- * @param headers additional headers, besides those that every response has
+ * The response to an API request. An empty {@code contentType} omits that header; {@code headers}
+ * are sent in addition to those that every response has.
  */
 public record ApiResponse(
     int status, Optional<String> contentType, List<Headers.Header> headers, Body body) {
@@ -26,23 +24,18 @@ public record ApiResponse(
 
   public sealed interface Body {}
 
-  /** A body that is fully in memory. */
   public record Whole(ByteString bytes) implements Body {}
 
   /**
-   * A streaming body; each element is flushed to the client immediately.
-   *
-   * <p>The stream is cancelled when the client disconnects. If the stream fails, the connection is
-   * cut, so that the client notices that the response is incomplete.
+   * A streaming body; each element is flushed immediately. The stream is cancelled when the client
+   * disconnects. If it fails, the connection is cut, so that the client notices the truncation.
    */
   public record Streamed(Source<ByteString, ?> bytes) implements Body {}
 
-  /** A JSON response from a tree, a record, or any other value that Jackson can write. */
   public static ApiResponse json(int status, Object value) {
     return new ApiResponse(status, JSON, List.of(), new Whole(Json.line(value)));
   }
 
-  /** A response without a body or content type. */
   public static ApiResponse empty(int status) {
     return new ApiResponse(
         status, Optional.empty(), List.of(), new Whole(ByteString.emptyByteString()));
@@ -53,7 +46,6 @@ public record ApiResponse(
     return json(status, JsonNodeFactory.instance.objectNode().put("message", message));
   }
 
-  /** A plain text response in UTF-8. */
   public static ApiResponse text(int status, String text) {
     return new ApiResponse(
         status,
@@ -67,7 +59,6 @@ public record ApiResponse(
     return new ApiResponse(status, contentType, List.of(), new Streamed(bytes));
   }
 
-  /** Returns the same response with one more header. */
   public ApiResponse with(String name, String value) {
     List<Headers.Header> more = new ArrayList<>(headers);
     more.add(new Headers.Header(name, value));

@@ -38,11 +38,7 @@ public sealed interface ListenAddress {
 
   SocketAddress socketAddress();
 
-  /**
-   * Parses an address.
-   *
-   * @throws IllegalArgumentException if it has another form, or its host is unknown
-   */
+  /** Throws {@link IllegalArgumentException} for another form, or for an unknown host. */
   static ListenAddress parse(String text) {
     if (text.startsWith("unix://") && text.length() > "unix://".length()) {
       return new Unix(Path.of(text.substring("unix://".length())));

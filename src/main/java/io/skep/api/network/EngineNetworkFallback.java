@@ -12,9 +12,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves requests for networks while the swarm's state is not available. The engine's networks can
- * still be inspected. Requests that need the swarm's state fail: lists, and networks that the
- * engine does not have.
+ * Serves requests for networks while the swarm's state is not available. Docker Engine's own
+ * networks can still be inspected; lists, and requests for other networks, fail.
  */
 record EngineNetworkFallback(Gate gate, LocalNetworks local) {
   /** Wraps a handler that needs the swarm's state, and falls back to the engine without it. */
@@ -48,10 +47,10 @@ record EngineNetworkFallback(Gate gate, LocalNetworks local) {
     return !request.path().equals("/networks");
   }
 
-  /** Whether the client asks only for networks of the engine. */
   private static boolean isLocal(ApiRequest request) {
     return isSingleNetwork(request)
         ? request.query().text("scope").equals("local")
+        // 400: the status if malformed
         : request.filters(400).getOrDefault("scope", List.of()).equals(List.of("local"));
   }
 }

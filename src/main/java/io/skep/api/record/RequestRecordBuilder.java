@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the audit log record of one API request. Not thread-safe. */
+/** Builds the audit record of one API request; "subject" is its target. Not thread-safe. */
 final class RequestRecordBuilder {
   private final IncomingRequest request;
   private final Operation operation;

@@ -48,7 +48,9 @@ import java.util.stream.Stream;
 
 /**
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
- * lists the specs that a service has had, and rolls the service back to any of them.
+ * lists the specs that a service has had, and rolls the service back to any of them. A view is the
+ * swarm's state after an event; its horizon is the point before which events are pruned or
+ * archived.
  */
 public final class RevisionRoutes {
   private static final int GONE = 410;
@@ -208,7 +210,6 @@ public final class RevisionRoutes {
                                 : "was a run or a scaling, which the retention has removed")));
   }
 
-  /** Parses the revision that a rollback names; throws {@link ApiException} 400. */
   public static long parseRevisionNumber(ApiRequest request) {
     String text = request.query().text("revision");
     if (text.matches("[0-9]{1,18}")) {

@@ -47,13 +47,13 @@ import org.jspecify.annotations.Nullable;
  * The command that a create, update or rollback request translates to. Access control and the
  * handler both derive it here, so the command that runs is the one that was authorized and
  * approved. Validation is left to {@link ServiceChanges}, because only authorized clients may see
- * its errors. A <em>login</em> is a set of registry credentials.
+ * its errors. "Auth" means registry credentials, which are stored encrypted ({@link Sealed}).
  *
  * @param old the service before the request; null for a new service
  * @param requestedSpec the spec that permissions and approvals apply to. It has no replica count if
  *     the autoscaler sets that, so that a scaling does not invalidate an approval.
- * @param credentialOwners the specs whose stored logins may be reused for the new spec
- * @param fallbackLogins fallbacks in case the registry refuses the command's login
+ * @param credentialOwners the specs whose stored credentials may be reused for the new spec
+ * @param fallbackLogins credentials to try if the registry refuses those in the command
  */
 public record ServiceWrite(
     ServiceId id,
@@ -113,7 +113,6 @@ public record ServiceWrite(
         found.id(), old, update, requestedSpec, credentialOwners(request, old), fallbacks);
   }
 
-  /** Translates a request to roll back to the given revision. */
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
     boolean keepsLogin = RollbackLogin.keepsCurrent(view, found.id(), revision.spec());
@@ -128,7 +127,7 @@ public record ServiceWrite(
     return rollback(found, revert, spec, revision.registryAuth());
   }
 
-  /** Returns the registry login that the command gives an existing service. */
+  /** Returns the registry credentials that the command gives an existing service. */
   @Nullable Sealed login() {
     if (command instanceof RollBackService back && old != null) {
       return back.keepsLogin() ? old.registryAuth() : old.previousRegistryAuth();
@@ -139,7 +138,7 @@ public record ServiceWrite(
     return command instanceof UpdateService update ? update.registryAuth() : null;
   }
 
-  /** Returns a copy whose command uses the given login, one of {@link #fallbackLogins}. */
+  /** Returns a copy whose command uses these credentials, one of {@link #fallbackLogins}. */
   ServiceWrite withLogin(@Nullable Sealed login) {
     ServiceCommand changed = command;
     if (command instanceof RollBackService it && old != null) {
@@ -183,6 +182,7 @@ public record ServiceWrite(
                 event ->
                     !runsAgain
                         && event instanceof ServiceUpdated updated
+                        // NOTE: records new credentials or replicas
                         && updated.minor() != ServiceUpdated.Minor.NOTE
                         && updated.spec().equals(old.spec()));
   }
@@ -203,8 +203,8 @@ public record ServiceWrite(
   }
 
   /**
-   * Returns the stored form for an update. A declared spec that does not mention anonymous volumes
-   * inherits the old spec's setting to keep them, if they contain files.
+   * Returns the stored form for an update. A spec written from scratch that does not mention
+   * anonymous volumes inherits the old spec's setting to keep them, if they contain files.
    */
   static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, Service old) {
     ServiceSpec spec = StrictFields.restoreStoredValues(toStoredSpec(view, sent, ""), old.spec());
@@ -263,8 +263,8 @@ public record ServiceWrite(
   }
 
   /**
-   * Includes the current spec even if the previous login is requested, because {@link
-   * ImageDigestResolver} looks up the image with the current login.
+   * Includes the current spec even if the previous credentials are requested, because {@link
+   * ImageDigestResolver} looks up the image with the current ones.
    */
   private static List<ServiceSpec> credentialOwners(ApiRequest request, Service old) {
     if (sentAuth(request).isPresent()) {

@@ -10,14 +10,10 @@ import io.skep.model.template.TaskContext;
 import io.skep.model.template.TemplateException;
 import java.util.Optional;
 
-/**
- * Checks the templates of a spec when the service is created. They are expanded later, on the node
- * that runs the task.
- */
+/** Checks the Go templates in a service's spec, which a task's node expands later. */
 final class TemplateChecks {
   private TemplateChecks() {}
 
-  /** The error of the first template that cannot be expanded; empty if all are valid. */
   static Optional<SpecFault> firstError(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     ContainerSpec container = task == null ? null : task.containerSpec();
@@ -28,6 +24,7 @@ final class TemplateChecks {
       SpecTemplates.expand(container, TaskContext.SAMPLE);
       return Optional.empty();
     } catch (TemplateException e) {
+      // true: worded as an error of Swarm's managers
       return Optional.of(new SpecFault(true, Rejection.Code.INVALID_ARGUMENT, e.message()));
     }
   }

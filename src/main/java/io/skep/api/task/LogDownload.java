@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Streams the complete logs of tasks as text, one task after another, with backpressure. */
 final class LogDownload {
   private static final Logger LOG = LoggerFactory.getLogger(LogDownload.class);
+  // stdout and stderr, without following or limits
   private static final LogOptions ALL = new LogOptions(true, true, false, null, null, -1);
   private static final int BUFFERED_LINES = 64;
 

@@ -58,6 +58,7 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
                         () -> ApiResponse.json(200, render.apply(request, view.get())))));
   }
 
+  /** Returns a service's health as JSON; "may" lists the actions that the client is allowed. */
   private ObjectNode serviceHealth(ApiRequest request, SwarmView view) {
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));

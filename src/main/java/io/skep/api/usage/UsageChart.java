@@ -19,9 +19,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The time axis of a usage chart, and the JSON of its data. All times are in milliseconds.
- *
- * @param end the end of the last step, which is still in progress
+ * The time axis of a chart of CPU and memory usage, and the JSON of its data. All times are in
+ * milliseconds; {@code end} is the end of the last step, which is still in progress.
  */
 record UsageChart(long now, long end, long step, int points) {
   private static final int MAX_POINTS = 240;
@@ -93,7 +92,7 @@ record UsageChart(long now, long end, long step, int points) {
         .map(metric)
         .filter(values -> index < values.size())
         .mapToLong(values -> values.get(index))
-        .filter(value -> value >= 0)
+        .filter(value -> value >= 0) // Negative: no sample in this step.
         .reduce(Long::sum);
   }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * 256 events.
  *
  * <p>{@link ExportLines} describes the format. A tile is a group of 256 hashes, "gaps" are events
- * whose content is missing, and "kept" events are repeated from outside the exported range.
+ * whose content is missing, and "kept" events are copies from outside the exported range that later
+ * events depend on. The "seal" line signs the kept events. "Peaks" are roots of complete subtrees.
  */
 public final class ExportVerifier {
   private final ExportReader in;
@@ -37,23 +38,21 @@ public final class ExportVerifier {
   /** The hashes of the last events, which do not fill a tile. */
   private Tile lastTile = new Tile("", List.of(), "");
 
-  /** Whether the file signs which events have no content, as all do from 0.5.0 on. */
+  /** Whether the file has signed lists of its gaps, as all exports from Skep 0.5.0 on do. */
   private final boolean signsGaps;
 
   private List<VerifierKey> signers = List.of();
   private Gaps gaps = Gaps.NONE;
   private long emptiedEvents;
 
-  /** The line of a tile, with its signed list of {@linkplain ExportLines#gaps gaps}. */
+  /** A tile as read from the file; {@code gaps} is the signed list of the gaps among its events. */
   private record Tile(String name, List<Hash> hashes, String gaps) {}
 
-  /** Receives progress reports and the verified events. */
   @FunctionalInterface
   public interface Progress {
     /** Called at least once per 256 events. */
     void onProgress(long events, long size);
 
-    /** Called for each event that has passed verification. */
     default void onEvent(EventRecord event, Hash leaf) {}
 
     /** Called for each kept event, which only the file's signature proves, not the tree. */
@@ -67,11 +66,9 @@ public final class ExportVerifier {
    * The result of a successful verification.
    *
    * @param signers those of the trusted keys that have signed the file
-   * @param lastEventTime when the last event was written; null if there are no events
    * @param emptiedEvents how many events have no content
    * @param start what the file claims about the events before it, which are not verified
-   * @param signsGaps whether the signers have signed which events have no content
-   * @param gaps all gaps of the file; see {@link #unsignedGaps}
+   * @param signsGaps whether the file has signed lists of its gaps
    */
   public record Verified(
       Checkpoint checkpoint,
@@ -85,7 +82,7 @@ public final class ExportVerifier {
       signers = List.copyOf(signers);
     }
 
-    /** Returns the gaps that must still pass {@link Gaps#requireRecorded}. */
+    /** Returns the unsigned gaps, which a logged retention event must still account for. */
     public Gaps unsignedGaps() {
       return signsGaps ? gaps.withoutGaps() : gaps;
     }
@@ -197,9 +194,10 @@ public final class ExportVerifier {
       for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
         EventRecord leaf = EventRecord.parse(event.leaf());
         requirePayloadDigest(event, leaf);
-        // No archive file can confirm a kept event after the range, so it must not excuse a gap.
+        // No archive file can confirm a kept event that is newer than the archived ones, so its
+        // content must not count as a retention event that accounts for gaps.
         if (leaf.index() <= start.archivedIndex() || event.payload() == null) {
-          gaps = gaps.with(leaf, event.payload(), false);
+          gaps = gaps.with(leaf, event.payload(), false); // false: another file counts it
         }
         group.add(leaf.index(), event.payload() == null);
         kept.append(Hash.leaf(event.leaf()));
@@ -342,7 +340,6 @@ public final class ExportVerifier {
     return tile;
   }
 
-  /** Verifies the next event and returns its time. */
   private Instant verify(Hash expected, GapGroup group, Progress progress)
       throws IOException, ForgedException {
     long index = tree.size() + 1;

@@ -39,7 +39,7 @@ public record RetentionSettings(
     this(age, bytes, refusedAge, refusedCount, idempotencyTtl, Optional.empty(), false);
   }
 
-  /** Returns the size above which events move to the archive; empty if they never do by size. */
+  /** Returns the log size above which events move to the archive; empty for no size limit. */
   public Optional<Long> liveBytes() {
     return archive.flatMap(
         _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(DEFAULT_LIVE_BYTES));

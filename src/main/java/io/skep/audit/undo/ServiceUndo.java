@@ -8,18 +8,18 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The spec of a service with one change reverted. Later changes by users and automation stay.
- *
- * @param conflicts the fields that were not reverted because they were changed again later
+ * A service's spec with one change reverted, except for the {@code conflicts}: the fields that were
+ * changed again later. Later changes by users and automation stay.
  */
 public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
   /** Reverts the change from {@code old} to {@code changed} in the current spec. */
   public static ServiceUndo of(ServiceSpec current, ServiceSpec old, ServiceSpec changed) {
-    // A spec without replicas left their number to the autoscaler.
+    // An autoscaled spec without a replica count did not change the mode.
     ServiceSpec effective =
         Autoscaling.isRequested(changed) && AutomatedSpecs.explicitReplicas(changed) == null
             ? changed.withMode(old.mode())
             : changed;
+    // Rebased, so that later changes by automation do not count as conflicts.
     SpecChange change = new SpecChange(old, SpecChange.normalized(effective)).rebasedOnto(current);
     Record before = Objects.requireNonNull(change.old());
     SpecMerge merge = new SpecMerge();

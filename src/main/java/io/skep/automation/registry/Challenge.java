@@ -9,11 +9,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * An authentication challenge from a {@code WWW-Authenticate} header.
- *
- * @param scheme in lower case, like the names of the parameters
- */
+/** A {@code WWW-Authenticate} challenge; its scheme and parameter names are in lower case. */
 record Challenge(String scheme, Map<String, String> parameters) {
   /** A scheme, or a parameter with a quoted or a plain value. */
   private static final Pattern PART =

@@ -27,7 +27,7 @@ final class BackupDestination {
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
   private static final String TIMESTAMP_REGEX = "\\d{8}T[\\d.]{10}Z";
-  private static final byte[] AGE_HEADER =
+  private static final byte[] AGE_HEADER = // Backups are encrypted with the tool "age".
       "age-encryption.org/".getBytes(StandardCharsets.US_ASCII);
 
   private final Path path;
@@ -35,7 +35,7 @@ final class BackupDestination {
   private final boolean isDirectory;
 
   enum Kind {
-    /** Supersedes earlier backups for the same keys, so only the previous one is retained. */
+    /** Supersedes earlier backups with the same keys; only the previous one is retained. */
     ROUTINE,
     /** Replaces no earlier backup. */
     STANDALONE,
@@ -43,11 +43,7 @@ final class BackupDestination {
     STALE
   }
 
-  /**
-   * The result of saving a backup.
-   *
-   * @param earlier the new path of the file that had this name before; null if there was none
-   */
+  /** {@code earlier} is the new path of the file that had this name before, if any. */
   record Saved(Path file, @Nullable Path earlier) {}
 
   /** Throws {@link CommandFailed} if the path is a special file or its directory does not exist. */

@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * The Compose and env files that the options name, or else those that Compose would choose.
- *
- * @param directory the project directory, against which relative paths in the files are resolved
+ * Relative paths in the files are resolved against the project {@code directory}.
  */
 record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
   static final Path STANDARD_INPUT = Path.of("-");

@@ -49,6 +49,7 @@ public final class HealthCommand implements Callable<Integer> {
             spec, report.services(), out -> report.print(out, apiClient, services.size() == 1));
         return report.hasUnhealthy() ? 1 : 0;
       }
+      // Accepts any HTTP status if the body has "parts", the components.
       JsonNode health = apiClient.get("/skep/v1/health", "parts");
       PrintWriter out = spec.commandLine().getOut();
       if (apiClientOptions.json) {

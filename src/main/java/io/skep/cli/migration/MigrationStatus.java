@@ -51,7 +51,7 @@ record MigrationStatus(Inventory source, ApiClient skep) {
         : List.of("the host with the data of " + String.join(", ", names));
   }
 
-  /** Whether a node is paused, as it is from its join until it gets its old labels. */
+  /** Whether a node is paused, as it is from joining Skep until its Swarm labels are restored. */
   boolean hasPausedNode() {
     return SwarmReader.nodes(skep).stream()
         .anyMatch(node -> node.availability().equals(ImportPlan.JOIN_AVAILABILITY));

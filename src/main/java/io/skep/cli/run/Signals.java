@@ -7,8 +7,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * Handles signals of this process. The JDK's only API for that is in {@code jdk.unsupported}, and
- * naming it in source code causes a warning that cannot be suppressed.
+ * Handles signals of this process. Uses reflection, because the JDK's only API for that is in
+ * {@code jdk.unsupported}, and naming it in source code causes a warning that cannot be suppressed.
  */
 final class Signals {
   private Signals() {}

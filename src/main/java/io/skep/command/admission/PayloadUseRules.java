@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that names of secrets and configs are unique, and that none in use is removed. */
+/**
+ * Admission rules for secrets and configs ("payloads"): names are unique, and none in use is
+ * removed. A rule names the locks to hold, and a check of the swarm's state (the view).
+ */
 public final class PayloadUseRules {
 
   private PayloadUseRules() {}
@@ -47,7 +50,6 @@ public final class PayloadUseRules {
             ReferenceRules.configs(spec).stream().anyMatch(r -> id.value().equals(r.configId())));
   }
 
-  /** Finds a secret or config in a view. */
   private interface Finder {
     @Nullable Versioned<SealedPayload> find(SwarmView view);
   }
@@ -74,7 +76,6 @@ public final class PayloadUseRules {
     };
   }
 
-  /** Refuses a name that another object of this kind has. */
   static Optional<Rejection> checkNameFree(
       SwarmView view, EntityKind kind, String id, String name) {
     return view.shared()

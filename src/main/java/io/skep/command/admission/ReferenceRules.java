@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ReferenceRules {
   private ReferenceRules() {}
 
+  /** Takes shared locks, so that no secret or config of the spec is removed concurrently. */
   static void lock(ServiceSpec spec, LockSet locks) {
     secrets(spec)
         .forEach(

@@ -65,7 +65,7 @@ final class ArchiveApi {
     }
   }
 
-  /** Rejects all requests that have no route, which a daemon would proxy to the engine. */
+  /** Rejects all requests without a route, which a Skep daemon would proxy to Docker Engine. */
   record NoEngine() implements PassThrough {
     @Override
     public Duplex open() throws IOException {

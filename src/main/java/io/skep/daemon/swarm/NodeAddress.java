@@ -59,11 +59,7 @@ final class NodeAddress implements AutoCloseable {
     return Objects.requireNonNull(exchange, "begin was not called");
   }
 
-  /**
-   * Starts to watch the host's addresses.
-   *
-   * @param restart receives the state to restart the node with; called repeatedly until closed
-   */
+  /** Starts to watch; {@code restart} gets the state to restart with, repeatedly until closed. */
   void watch(Consumer<SwarmState> restart) {
     watchThread = Thread.ofVirtual().name("address-watch").start(() -> keepWatching(restart));
   }
@@ -98,8 +94,8 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /**
-   * Whether to adopt new addresses. A manager that may be a clone asks the leader first, because a
-   * clone of the only manager would accept its own report.
+   * Whether to adopt new addresses. A manager that may be a clone (such as a copied VM) asks the
+   * leader first, because a clone of the only manager would accept its own address report.
    */
   private boolean mayAdopt(SwarmState next) throws InterruptedException {
     changeRefusal =
@@ -140,7 +136,7 @@ final class NodeAddress implements AutoCloseable {
     }
   }
 
-  /** Stores the addresses that {@link #watchThread} has found; returns whether that succeeded. */
+  /** Stores the addresses that {@link #watch} has found; returns whether that succeeded. */
   boolean adopt(SwarmState found) {
     try {
       store(found);
@@ -155,10 +151,8 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /**
-   * Stores the addresses that an operator has given; blocks.
-   *
-   * @return whether the node's addresses have changed
-   * @throws ApiException if another host has this node's identity
+   * Stores the addresses that an operator has given, and returns whether they have changed. Blocks.
+   * Throws {@link ApiException} if another host has this node's identity.
    */
   boolean move(NodeMove request)
       throws IOException, AdvertiseAddress.InvalidAddressException, InterruptedException {
@@ -181,7 +175,7 @@ final class NodeAddress implements AutoCloseable {
     return changed;
   }
 
-  /** Whether this host may be a clone of the node. One that has its address and leader is not. */
+  /** A host that still has the node's address and reaches the leader is not a clone. */
   private boolean mayBeClone(SwarmState current) {
     return ownAddress.missing(current).contains(AddressUse.ADVERTISED)
         || refusal().isPresent()

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class SwarmLeave {
   private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(2);
 
-  /** After this delay, the removal is aborted if the engine does not respond. */
+  /** After this delay, the removal is aborted if Docker Engine does not respond. */
   private static final long ENGINE_CHECK_DELAY_SECONDS = 5;
 
   private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(1);
@@ -47,10 +47,8 @@ final class SwarmLeave {
   private SwarmLeave() {}
 
   /**
-   * Makes the agent stop and remove all of its tasks; returns when they are gone.
-   *
-   * @param checkEngine throws if waiting any longer is pointless
-   * @throws StartupException if some could not be removed
+   * Makes the agent stop and remove all of its tasks, and waits; throws {@link StartupException} if
+   * some remain. {@code checkEngine} throws if waiting any longer is pointless.
    */
   private static void removeContainers(
       ActorRef<AgentMessage> agent, ActorSystem<?> actors, Runnable checkEngine) {
@@ -73,8 +71,8 @@ final class SwarmLeave {
   }
 
   /**
-   * Has the agent tell the managers that this daemon is stopping temporarily. Best effort: the
-   * managers can still see that the host is reachable.
+   * Tells the managers that this Skep daemon is stopping temporarily. Best effort: the managers can
+   * still see that the host is reachable.
    */
   static void announceStopping(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
     try {
@@ -124,7 +122,7 @@ final class SwarmLeave {
   static void requireFinished(DataDirectory data, NodeDependencies dependencies) {
     try {
       if (SwarmState.readLeft(data.swarm()).isPresent()) {
-        var _ = dependencies.options().containers().describe();
+        var _ = dependencies.options().containers().describe(); // Throws if the engine is down.
         resume(data, dependencies);
       }
     } catch (EngineException | IOException | StartupException e) {
@@ -164,7 +162,7 @@ final class SwarmLeave {
                           dependencies.clock()),
                       NodeTransfers.none(),
                       null,
-                      List::of,
+                      List::of, // The host check finds no faults.
                       dependencies.directory().resolve("agent"),
                       dependencies.migrationDirectory(),
                       dependencies.clock())));

@@ -1,6 +1,4 @@
-/**
- * This node's membership in a swarm: joining, leaving, its keys and its connections to managers.
- */
+/** This node's swarm membership: joining, leaving, its keys and its connections to managers. */
 @NullMarked
 package io.skep.daemon.swarm;
 

@@ -44,7 +44,6 @@ record PathResults(
 
   private static final String TOO_LARGE_PREFIX = "packets of more than ";
 
-  /** Whether a fault says that large packets are lost. */
   static boolean isPacketSizeFault(NetworkFault fault) {
     return fault.problem().startsWith(TOO_LARGE_PREFIX);
   }
@@ -70,7 +69,6 @@ record PathResults(
     return faults;
   }
 
-  /** Returns the closed ports that {@link #faults} reports. */
   List<BlockedPort> closedPorts() {
     Set<NetworkFault> faults = Set.copyOf(faults());
     List<BlockedPort> all = new ArrayList<>();
@@ -105,6 +103,7 @@ record PathResults(
   private boolean isTunnelClosed(Peer from, Peer to) {
     Encryption here = encryption.get(from.id());
     Encryption there = encryption.get(to.id());
+    // "missing" is what a node lacks for encryption; "heard", whose packets reach it.
     return here != null
         && there != null
         && here.missing().isEmpty()
@@ -116,13 +115,13 @@ record PathResults(
     if (!path.answered()) {
       return unanswered(from, to);
     }
-    if (path.largest() == 0) {
+    if (path.largest() == 0) { // largest: the size of the largest packet that arrived intact
       return Optional.of(checksumFault(from, to, "packets arrive with wrong checksums"));
     }
     if (path.largest() < mtu) {
       return Optional.of(tooLarge(from, to, path.largest()));
     }
-    return path.transfers() || losesLargePackets(to, from)
+    return path.transfers() || losesLargePackets(to, from) // transfers: a TCP transfer completed
         ? Optional.empty()
         : Optional.of(
             checksumFault(from, to, "small packets pass, but transfers over TCP break off"));

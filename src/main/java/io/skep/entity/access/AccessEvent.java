@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface AccessEvent {
   /**
-   * Access control was turned on.
-   *
-   * @param certificate PEM of the CA for the API's servers and clients, which is not the nodes' CA
+   * Turns access control on, with the PEM certificate and the encrypted key of the CA for the API's
+   * servers and clients. That is not the nodes' CA.
    */
   record AccessEnabled(String certificate, Sealed key) implements AccessEvent {}
 
@@ -32,12 +31,7 @@ public sealed interface AccessEvent {
   /** Replaces the roles of a subject; the list may be empty. */
   record RolesGranted(String subject, List<String> roles) implements AccessEvent {}
 
-  /**
-   * A subject was issued a token or a certificate.
-   *
-   * @param type token or certificate
-   * @param fingerprint SHA-256 of the credential, hex
-   */
+  /** A subject got a credential of type token or certificate, with this SHA-256 in hex. */
   record CredentialIssued(
       String id, String subject, String type, String fingerprint, Instant expiresAt)
       implements AccessEvent {}
@@ -84,20 +78,16 @@ public sealed interface AccessEvent {
   /** The request, or its approval, was withdrawn. */
   record ApprovalWithdrawn(String id, String by, Instant time) implements AccessEvent, OfApproval {}
 
-  /**
-   * The approved request was executed, or admitted into a container.
-   *
-   * @param attempt identifies this retry of the request
-   */
+  /** The approved request ran or entered a container; {@code attempt} identifies the retry. */
   record ApprovalUsed(String id, String attempt, Instant time) implements AccessEvent, OfApproval {}
 
-  /** The engine refused this attempt to enter a container, so the approval is valid again. */
+  /** Docker Engine refused this attempt to enter a container, so the approval is valid again. */
   record ApprovalReturned(String id, String attempt) implements AccessEvent, OfApproval {}
 
-  /** Returns the feature that the swarm must support to write the event. */
+  /** Returns the feature that the swarm's storage format must support to write the event. */
   static Feature featureOf(AccessEvent event) {
     if (event instanceof OfApproval && !(event instanceof RequestApproved)) {
-      return Feature.APPROVAL_ENDS;
+      return Feature.APPROVAL_ENDS; // Approvals can be rejected, withdrawn and used up.
     }
     return event instanceof ClientCaReplaced ? Feature.CLIENT_CA_ROTATION : Feature.ACCESS_CONTROL;
   }

@@ -3,7 +3,7 @@ package io.skep.entity.move;
 import io.skep.model.Rejection;
 import io.skep.model.Rejection.Code;
 
-/** Why a command to a move of local volumes is refused. */
+/** Why a command is refused that concerns moving local volumes to another node. */
 public record MoveRejection(String message) implements Rejection {
   @Override
   public Code code() {

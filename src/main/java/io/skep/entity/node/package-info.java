@@ -1,4 +1,4 @@
-/** The node entity. */
+/** The event-sourced entity of a swarm node: its commands, events and state. */
 @NullMarked
 package io.skep.entity.node;
 

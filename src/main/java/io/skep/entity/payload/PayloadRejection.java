@@ -4,9 +4,8 @@ import io.skep.model.EntityKind;
 import io.skep.model.Rejection;
 import java.util.List;
 
-/** The rejections that are specific to secrets and configs. */
+/** The rejections of commands that are specific to secrets and configs ("payloads"). */
 public sealed interface PayloadRejection extends Rejection {
-  /** Only the labels can be changed. */
   record OnlyLabels() implements PayloadRejection {
     @Override
     public Code code() {
@@ -19,11 +18,7 @@ public sealed interface PayloadRejection extends Rejection {
     }
   }
 
-  /**
-   * Services use the object.
-   *
-   * @param kind secret or config
-   */
+  /** Services use the secret or config. */
   record InUse(EntityKind kind, String name, List<String> services) implements PayloadRejection {
     public InUse {
       services = List.copyOf(services);

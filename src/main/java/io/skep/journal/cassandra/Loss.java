@@ -1,12 +1,11 @@
 package io.skep.journal.cassandra;
 
 /**
- * A range of rows that Cassandra acknowledged but no longer has, in the log or for one entity.
+ * A range of rows that Cassandra acknowledged but no longer has, in the log or for one entity. The
+ * bounds are inclusive log indexes, or sequence numbers of the entity.
  *
  * @param entity the entity whose rows are missing from the per-entity table; empty for the log
- * @param from the first missing log index, or sequence number of the entity
- * @param to the last missing index or sequence number
- * @param term the term of the log's event at {@code to}; 0 if unknown
+ * @param term the Raft term of the log's event at {@code to}; 0 if unknown
  */
 record Loss(String entity, long from, long to, long term) {
   static Loss ofLog(long from, long to) {

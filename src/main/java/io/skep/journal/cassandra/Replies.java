@@ -24,7 +24,6 @@ final class Replies {
     }
   }
 
-  /** Waits until all statements have finished, and throws if any has failed. */
   static void awaitAll(List<? extends CompletionStage<?>> replies) {
     await(
         CompletableFuture.allOf(

@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Creates a single-member Raft journal that begins with the events of another journal.
- *
- * <p>The events go into a checkpoint (Raft snapshot), not into the Raft log, so managers that join
- * later receive them like any snapshot.
+ * Creates a single-member Raft journal that begins with the events of another journal. They go into
+ * a checkpoint (Raft snapshot), not into the Raft log, so later managers receive them like any
+ * snapshot. An entity's "head" holds its latest sequence numbers; a leader "opens" its term with a
+ * marker event.
  */
 public final class RaftEventTarget implements EventTarget {
   private final Path journalDir;
@@ -34,11 +34,8 @@ public final class RaftEventTarget implements EventTarget {
   }
 
   /**
-   * Creates an empty journal.
-   *
-   * @param journalDir a directory that does not exist yet
-   * @param node the name of the only member
-   * @param address host and port at which other managers will reach the member
+   * Creates an empty journal in a directory that does not exist yet. Its only member is {@code
+   * node}, which other managers will reach at {@code address} (host and port).
    */
   public static RaftEventTarget create(Path journalDir, String node, String address)
       throws IOException {
@@ -71,7 +68,7 @@ public final class RaftEventTarget implements EventTarget {
         var entityHead =
             (followsGap ? previousHead.withArchivedEvents() : previousHead)
                 .withHighestSequenceNr(event.sequenceNr());
-        // Hide events without a payload from recovery only if all earlier ones are hidden too.
+        // Hide events with an erased payload from recovery only if all earlier ones are hidden too.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
           entityHead = entityHead.withDeletedTo(event.sequenceNr());
@@ -116,6 +113,7 @@ public final class RaftEventTarget implements EventTarget {
       change.commit(state.withApplied(state.openTerm(), state.lastEventIndex()));
     }
     var groupDir = GroupConfig.standalone(journalDir.resolve("raft"), node).groupDir();
+    // "sm" is Ratis's directory for the state machine.
     var checkpoints = Files.createDirectories(groupDir.resolve("sm"));
     store.checkpoint(
         checkpoints.resolve("checkpoint." + state.openTerm() + "_" + state.lastEventIndex()));

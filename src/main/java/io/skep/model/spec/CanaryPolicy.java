@@ -72,6 +72,7 @@ public record CanaryPolicy(
               + " cannot have canaries (expected: mode replicated)");
     }
     return Optional.ofNullable(spec.taskTemplate())
+        // Freely: tasks ignore their data.
         .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
         .flatMap(task -> LocalVolumes.writable(task).stream().findFirst())
         .map(
@@ -99,7 +100,6 @@ public record CanaryPolicy(
     return spec.label(key).flatMap(GoDuration::parse).filter(Duration::isPositive).orElse(null);
   }
 
-  /** Returns warnings about options that have no effect. */
   public static List<String> warnings(ServiceSpec spec) {
     return Stream.of(PROMOTE_AFTER_LABEL, DEADLINE_LABEL)
         .filter(key -> spec.label(key).isPresent() && spec.label(LABEL).isEmpty())

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An engine-local network of a task's node, such as a bridge shared with standalone containers. In
- * {@link ContainerOption#LOCAL_NETWORKS} it is written {@code NAME[@ADDRESS] [ALIAS...]}.
- *
- * @param address empty if the engine chooses it
+ * A network that is local to a task's node, such as a bridge shared with standalone containers. In
+ * {@link ContainerOption#LOCAL_NETWORKS} it is written {@code NAME[@ADDRESS] [ALIAS...]}. The
+ * address is empty if Docker Engine chooses it.
  */
 public record LocalNetwork(String name, String address, List<String> aliases) {
   static final String SYNTAX =

@@ -2,7 +2,7 @@ package io.skep.model.spec;
 
 import io.skep.model.json.ApiString;
 
-/** The order in which an update replaces the task of a slot. */
+/** The order in which an update replaces a task. */
 public enum UpdateOrder implements ApiString {
   /** The old task stops before the new one starts. */
   STOP_FIRST("stop-first"),

@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Creates the {@link ImageDelivery} for an {@link ImageNeed} by choosing the target nodes. */
+/**
+ * Chooses the nodes to which an image that is in no registry ("pinned") is copied, and on how many
+ * nodes it must exist ({@link Copies}), for the task, update, service or deployment that needs it.
+ */
 public final class ImageDeliveries {
   private ImageDeliveries() {}
 

@@ -48,9 +48,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns pending tasks to nodes, in rounds: the next round begins when the view holds the result
- * of the last one. Tasks without a suitable node stay pending with the reason, and are tried again
- * when nodes or resources may have become available.
+ * Assigns pending tasks to nodes, in rounds: the next round begins when the view (the swarm's state
+ * in memory) holds the result of the last one. Tasks without a suitable node stay pending with the
+ * reason, and are tried again when nodes or resources may have become available.
  */
 public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerActor.class);
@@ -85,8 +85,8 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   /** The log index that the view must reach before the next round. */
   private long awaitedIndex;
 
-  private boolean flushing;
-  private boolean inFlight;
+  private boolean flushing; // A START_ROUND message is in the mailbox.
+  private boolean inFlight; // The commands of a round are still being executed.
   private boolean deadlinePassed;
 
   private SchedulerActor(
@@ -169,6 +169,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
       return;
     }
     Instant now = clock.instant();
+    // Ignores clock jumps since the view.
     Instant viewTime = clock.instant(latestView.clockOffset());
     Placements found = scheduler.place(viewTime);
     deadlinePassed = false;
@@ -210,10 +211,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     return Optional.of(placed.task());
   }
 
-  /**
-   * Assigns a task, or sets the reason if one of its networks has no address left. Completes with
-   * the task if it was not assigned.
-   */
+  /** Returns the task if it stays unassigned, e.g. because a network has no address left. */
   private CompletionStage<Optional<TaskId>> sendAssignment(
       SwarmView view, Placed placed, int turn, Instant now) {
     return send(
@@ -235,6 +233,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
 
   private CompletionStage<CommandResult> send(
       SwarmView view, TaskId task, TaskCommand command, Instant now) {
+    // The cause is the event that last changed the task's desired state.
     long cause = view.task(task).map(Versioned::desiredIndex).orElse(view.index());
     return commands.task(task, command, new Meta(now, PRINCIPAL, Cause.event(cause)));
   }

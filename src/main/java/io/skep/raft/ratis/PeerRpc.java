@@ -41,7 +41,7 @@ public final class PeerRpc implements RpcType {
     return new Factory(parameters);
   }
 
-  /** The log appenders of a leader; empty for a member without a port. */
+  /** The log appenders of a leader; empty for a lone member that has opened no Raft port. */
   public static final class Appenders {
     private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
     private volatile @Nullable QuorumCheck quorumCheck;
@@ -58,7 +58,6 @@ public final class PeerRpc implements RpcType {
       return byFollower;
     }
 
-    /** Sets the check that gets the replies of the followers. */
     public void setQuorumCheck(QuorumCheck check) {
       quorumCheck = check;
     }
@@ -132,7 +131,7 @@ public final class PeerRpc implements RpcType {
   private static final class Factory extends GrpcFactory {
     private final Appenders appenders;
 
-    /** Null for a member without a port. */
+    /** Null for a lone member that has opened no Raft port. */
     private final @Nullable PeerTls tls;
 
     Factory(Parameters parameters) {
@@ -143,7 +142,7 @@ public final class PeerRpc implements RpcType {
 
     @Override
     public GrpcServices newRaftServerRpc(RaftServer server) {
-      return JointElections.wrap(
+      return JointElections.wrap( // Keeps elections possible during a membership change.
           server, tls == null ? super.newRaftServerRpc(server) : tls.services(server));
     }
 

@@ -28,11 +28,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
- * Builds Ratis's gRPC server and its clients with mutual TLS 1.3. The TLS contexts are created
- * here, because Netty's builder first runs a self-test with an RSA key, which slows down a
- * manager's start.
- *
- * @param guards adds the interceptors that authorize and observe requests
+ * Builds Ratis's gRPC server and its clients with mutual TLS 1.3; {@code guards} adds the
+ * interceptors that authorize and observe requests. The TLS contexts are created here, because
+ * Netty's builder first runs a self-test with an RSA key, which slows down a manager's start.
  */
 public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards) {
   static final String PARAMETER_KEY = "skep.tls";

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Reads an image through {@code docker save}, which works with any store and on any host. The
+ * Reads an image through {@code docker save}, which works with any image store and on any host. The
  * archive's manifest comes last, so the archive is fetched twice instead of buffered on disk.
  */
 final class ExportedImage implements Source {

@@ -15,7 +15,7 @@ final class HostSettings {
 
   private HostSettings() {}
 
-  /** Sets the mesh's sysctls, and prepares the bridges that the engine has created. */
+  /** Sets the mesh's sysctls, and prepares the bridges that Docker Engine has created. */
   static void configureMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
     for (Sysctl each : Sysctl.MESH.stream().filter(Sysctl::differs).toList()) {
       if (each.isBridgeSysctl()) {

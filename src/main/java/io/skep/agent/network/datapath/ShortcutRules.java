@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the netdev chains of {@link Shortcuts}, which forward overlay frames past the host's
- * firewall. Every frame passes one, so they are short. Words in capitals are placeholders.
+ * Writes the nftables netdev chains of {@link Shortcuts}, which forward overlay frames past the
+ * host's firewall. Every frame passes one, so they are short. Words in capitals are placeholders;
+ * "early" and EARLY refer to connections that a gateway DNATs for containers without own rules yet.
  */
 final class ShortcutRules {
   /**
@@ -39,7 +40,7 @@ final class ShortcutRules {
   /**
    * The MAC addresses that have just sent frames, on this node (here) and on others (there). Frames
    * between them skip the bridge. The kernel fills these sets, so they stay correct for a container
-   * that restarts while no daemon runs.
+   * that restarts while the Skep daemon is down.
    */
   private static final String RECENT_SENDERS =
       """
@@ -62,7 +63,7 @@ final class ShortcutRules {
 
   private ShortcutRules() {}
 
-  /** Returns the chains that keep frames from the host itself. A re-created bridge changes them. */
+  /** Returns chains that drop a bridge's frames to the host; they change if it is re-created. */
   static String guardChains(Gateways gateways, Links host) {
     return gateways.networks().stream()
         .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())

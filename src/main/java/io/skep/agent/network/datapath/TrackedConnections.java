@@ -46,12 +46,8 @@ public final class TrackedConnections {
   private TrackedConnections() {}
 
   /**
-   * A conntrack entry.
-   *
-   * @param server the source address of replies, which is the destination after DNAT
-   * @param serverPort the source port of replies
-   * @param originalPort the destination port before DNAT
-   * @param translated whether NAT has changed an address or port
+   * A conntrack entry. {@code server} and {@code serverPort} are the destination after DNAT, and
+   * {@code originalPort} is its port before DNAT.
    */
   public record Connection(
       int protocol,
@@ -64,7 +60,7 @@ public final class TrackedConnections {
   /** Deletes the matching entries in the namespace of a process, or of this thread if pid is 0. */
   static void flush(long pid, Predicate<Connection> filter) {
     try (Netlink kernel = Netlink.open(pid, Netlink.NETLINK_NETFILTER)) {
-      // Counts first, as even an empty dump walks the table of all namespaces.
+      // Counts first, because even an empty dump walks the entries of all network namespaces.
       AtomicLong count = new AtomicLong(1);
       kernel.query(
           new NetlinkRequest().message(TYPE_GET_STATS, 0, new byte[NFGENMSG_BYTES]),

@@ -17,7 +17,6 @@ public record Headers(List<Header> all) {
 
   public record Header(String name, String value) {}
 
-  /** The value of the first header with this name; empty if there is none. */
   public Optional<String> value(String name) {
     return values(name).findFirst();
   }

@@ -42,7 +42,10 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** A fake manager for {@link JoinWarmup}. Accepts joins on loopback, with throw-away keys. */
+/**
+ * A fake manager, against which {@link JoinWarmup} runs the code for joining a swarm to warm up the
+ * JIT compiler. Accepts joins on loopback, with throw-away keys.
+ */
 final class WarmupManager implements AutoCloseable {
   private static final String NAME = "warmup";
 
@@ -139,6 +142,7 @@ final class WarmupManager implements AutoCloseable {
       case FrameStream.Event.Opened(Runnable done) -> done.run();
       case FrameStream.Event.Received(Frame frame, Runnable done) -> {
         if (frame instanceof Frame.Register) {
+          // A complete but empty set of tasks, then of networks, as in a new swarm.
           out.send(new Frame.Assign(1, 1, true, false, List.of(), List.of(), null));
           out.send(
               new Frame.Networks(

@@ -70,7 +70,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
     if (volume.stage() != Volume.Stage.PRESENT) {
       problems.add("volume " + name + " is being removed; deploy again when it is gone");
     } else if (differences.isEmpty()) {
-      return volume.info() == null;
+      return volume.info() == null; // Null until the driver has created it.
     } else if (volume.info() == null) {
       problems.add(
           "volume %s exists with other settings (%s), and its driver has not created it; run 'docker volume rm %s' first"

@@ -28,9 +28,8 @@ public final class DeployedStacks {
   private DeployedStacks() {}
 
   /**
-   * Returns the stack's deployed services, and the facts about the swarm around them.
-   *
-   * @param origin the ID of the node on which Compose would run the files; may be empty
+   * Returns the stack's deployed services, and the facts about the swarm around them. {@code
+   * origin} is the ID of the client's node, on which Compose would run the files; may be empty.
    */
   public static DeployedStack in(SwarmView view, String stack, String origin) {
     Map<String, ServiceSpec> services = new HashMap<>();
@@ -70,8 +69,7 @@ public final class DeployedStacks {
 
   /**
    * Ranks the hosts for services that must stay on one node: available nodes first, then the
-   * origin, then the oldest. The order depends only on the view and the request, so all managers
-   * agree.
+   * origin, then the oldest. The order is deterministic, so that all managers agree.
    */
   private static List<String> rankedHosts(SwarmView view, String origin) {
     Versioned<Node> first = origin.isEmpty() ? null : view.nodes().get(new NodeId(origin));

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Refuses a service that joins a host-local network which one of its eligible nodes lacks. */
+/**
+ * Checks a planned stack deployment: refuses a service that joins a host-local network which one of
+ * its eligible nodes lacks.
+ */
 record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   /** Returns the names of the networks that the service expects to exist on its host. */
   static Stream<String> hostNetworks(ServiceSpec spec) {

@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides how each service of a stack gets its image: from a registry, pinned by its ID and copied
  * between nodes, or not at all. The caller first runs the node queries and registry lookups that
- * this class lists. {@link ImageChoice} has the rules.
+ * this class lists. {@link ImageChoice} has the rules. A "login" is a set of registry credentials.
  *
+ * @param hints what the client knows about the images
  * @param access what the permissions of the deployment's author allow for each service
+ * @param facts what the nodes have answered so far
  */
 public record StackImages(
     SwarmView view,
@@ -43,7 +45,7 @@ public record StackImages(
     PIN
   }
 
-  /** A registry query for the nodes to make. The sent login may be empty, the stored one null. */
+  /** A registry query for the nodes to make, with the client's and the stored login, if any. */
   public record Lookup(
       String service,
       String image,
@@ -101,12 +103,10 @@ public record StackImages(
         .filter(ServiceImage::needsDecision);
   }
 
-  /** Returns the image names to look for on the nodes, which is the first step. */
   public List<String> names() {
     return images().flatMap(ServiceImage::namesToQuery).distinct().sorted().toList();
   }
 
-  /** Returns the nodes to query for {@link #names}. */
   public List<NodeId> nodes() {
     return images().flatMap(ServiceImage::nodesToQuery).distinct().sorted().toList();
   }
@@ -116,7 +116,6 @@ public record StackImages(
     return images().flatMap(image -> image.lookup().stream()).toList();
   }
 
-  /** Returns the options with the images that are pinned by their IDs. */
   public StackOptions optionsWithPins() {
     Map<String, StackOptions.Pin> pins = new TreeMap<>();
     images()
@@ -128,7 +127,7 @@ public record StackImages(
     return options.withPins(pins);
   }
 
-  /** Adds the refusals and warnings to a draft that was planned with {@link #optionsWithPins}. */
+  /** Adds refusals and warnings to a deployment plan made with {@link #optionsWithPins}. */
   public Draft addFindings(Draft draft) {
     DraftFindings findings = new DraftFindings();
     for (ServiceImage image : images().toList()) {
