@@ -21,7 +21,8 @@ public final class UselessRules {
 
   /** Returns why a protection rule (which demands approval for changes) can never match, if so. */
   public static Optional<String> checkProtectionRule(Rule rule) {
-    // Ignores the labels, because such a rule also applies to requests for unknown objects.
+    // Ignores the labels, because such a rule also applies to requests for unknown objects. A
+    // shared kind belongs to the swarm, not to one host.
     return rule.actions()
             .anyMatch(
                 action ->

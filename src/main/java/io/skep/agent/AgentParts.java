@@ -21,10 +21,10 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of the daemon with which a node's {@link Agent} runs its tasks.
+ * The parts of the Skep daemon with which a node's {@link Agent} runs its tasks.
  *
  * @param networks is not closed by the agent
- * @param api null if the engine cannot mount files of this host
+ * @param api serves the API to tasks; null if the Docker Engine cannot mount files of this host
  * @param moves null if no local volume can be moved to or from this node
  * @param storeDir where the agent stores its tasks, used by nothing else; created if missing
  * @param migrationDir where {@code skep migrate} keeps its data for a rollback to Docker Swarm

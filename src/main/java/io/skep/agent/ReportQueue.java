@@ -13,13 +13,12 @@ final class ReportQueue {
   private List<TaskReport> inFlight = List.of();
   private long batchNumber;
 
-  /** How many reports at the head of the queue are due to be sent. */
+  /** How many reports at the head of the queue should be sent without waiting for others. */
   private int dueCount;
 
   /**
-   * Creates a queue whose batches are numbered from {@code lastBatch + 1}. After a restart the
-   * agent must use different numbers. Otherwise a late acknowledgement of an old batch could be
-   * mistaken for that of a new batch, whose reports would be lost.
+   * Numbers batches from {@code lastBatch + 1}. The numbers must differ after a restart, or a late
+   * acknowledgement of an old batch could be taken for a new one's, whose reports would be lost.
    */
   ReportQueue(int maxBatchSize, long lastBatch) {
     this.maxBatchSize = maxBatchSize;

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * Open connections stay open.
  */
 public final class Credentials {
-  /** The only version of TLS between nodes. */
   public static final String PROTOCOL = "TLSv1.3";
 
   /**
@@ -58,12 +57,7 @@ public final class Credentials {
     this.states = new States(credentialState, null, 0);
   }
 
-  /**
-   * Loads the credentials from this key store.
-   *
-   * @throws PkiException if there are none, the key store is locked, or key and certificate do not
-   *     match
-   */
+  /** Throws {@link PkiException} if the key store is locked, or has no matching key pair. */
   public static Credentials load(KeyStoreFile keyStore) {
     byte[] stored =
         keyStore
@@ -85,10 +79,8 @@ public final class Credentials {
   }
 
   /**
-   * Replaces the credentials, first on disk (atomically), then for all new handshakes.
-   *
-   * @throws PkiException if the new ones do not match each other or belong to another node; nothing
-   *     is changed then
+   * Replaces the credentials, first on disk (atomically), then for all new handshakes. Throws
+   * {@link PkiException} and changes nothing if they are inconsistent or belong to another node.
    */
   public synchronized void replace(NodeCertificate next) {
     States before = states;
@@ -131,12 +123,10 @@ public final class Credentials {
     roster = received.index() < roster.index() ? roster : received;
   }
 
-  /** The latest list of managers and removed nodes. */
   public Roster roster() {
     return roster;
   }
 
-  /** Refuses all connections with these nodes from now on. */
   public void block(Collection<NodeId> nodes) {
     blockedNodes.addAll(nodes);
   }
@@ -155,10 +145,7 @@ public final class Credentials {
     return currentState().nodeCertificate();
   }
 
-  /**
-   * The TLS data that the node reports to the managers: the trusted roots, and the subject and
-   * public key of its certificate's issuer.
-   */
+  /** The trusted roots and the certificate's issuer, as the node reports them to the managers. */
   public TlsInfo tlsInfo() {
     return currentState().tlsInfo();
   }
@@ -185,10 +172,7 @@ public final class Credentials {
     return keys;
   }
 
-  /**
-   * A trust manager that accepts nodes of this swarm that are not removed and that the predicate
-   * allows. The predicate is evaluated at each handshake.
-   */
+  /** At each handshake, accepts only nodes of this swarm that are allowed and not removed. */
   public X509ExtendedTrustManager trustManager(Predicate<Identity> allowed) {
     return new LiveTrustManager(this::currentState, unlessBlocked(allowed));
   }
@@ -198,10 +182,7 @@ public final class Credentials {
     return peer -> !blockedNodes.contains(peer.node()) && allowed.test(peer);
   }
 
-  /**
-   * A TLS context for clients and servers. Sessions cannot be resumed, so each connection is
-   * checked with a full handshake.
-   */
+  /** A client or server context. Sessions cannot be resumed, so each connection is checked. */
   public SSLContext context(Predicate<Identity> allowed) {
     return context(keys, trustManager(allowed));
   }
@@ -238,7 +219,6 @@ public final class Credentials {
     return engine;
   }
 
-  /** A client engine that only speaks TLS 1.3. */
   public static SSLEngine clientEngine(SSLContext context) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(true);

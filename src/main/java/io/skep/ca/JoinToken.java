@@ -33,7 +33,6 @@ public final class JoinToken {
     this.digest = digest;
   }
 
-  /** Creates a token for the swarm with this root certificate. */
   public static String create(String rootCertificate, SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
@@ -43,7 +42,6 @@ public final class JoinToken {
         + base36(secret, SECRET_WIDTH);
   }
 
-  /** Parses a token; empty if the text is not a join token. */
   public static Optional<JoinToken> parse(String text) {
     Matcher matcher = TOKEN_PATTERN.matcher(text.trim());
     if (!matcher.matches()) {

@@ -2,9 +2,7 @@ package io.skep.ca;
 
 import java.io.Serial;
 
-/**
- * Thrown when an external CA does not respond, or not with a valid response. A retry may succeed.
- */
+/** Thrown when an external CA gives no valid response. A retry may succeed. */
 public final class SignerUnavailable extends RuntimeException {
   @Serial private static final long serialVersionUID = 1L;
 

@@ -12,9 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has the launcher script create missing JVM start-up caches in the background, for the next start.
- * Creating them before the first start would extend the downtime of an upgrade.
- *
- * <p>The launcher decides when to begin, and aborts when this process exits.
+ * Creating them before the first start would extend the downtime of an upgrade. The launcher
+ * decides when to begin, and aborts when this process exits.
  */
 public final class StartupCaches implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCaches.class);
@@ -38,6 +37,7 @@ public final class StartupCaches implements AutoCloseable {
 
   /** Starts the creation; empty if the launcher cannot be run, which is logged. */
   static Optional<StartupCaches> create(String launcher) {
+    // "beside": while the Skep daemon is running.
     ProcessBuilder builder = new ProcessBuilder(List.of(launcher, "make-caches", "beside"));
     builder.redirectErrorStream(true);
     // Use the running build and JVM, even if newer ones have been installed since.
@@ -71,7 +71,7 @@ public final class StartupCaches implements AutoCloseable {
     }
   }
 
-  /** Stops the creation. The next daemon starts it again. */
+  /** Stops the creation. The next start of Skep tries again. */
   @Override
   public void close() throws IOException {
     closed = true;

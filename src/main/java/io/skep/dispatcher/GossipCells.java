@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides the nodes into cells, each with its own gossip group, so that gossip costs a node the
  * same in a swarm of any size. The managers are in cell 0, whose gossip the leader sees itself. The
- * nodes of other cells report the members that they cannot reach through their sessions. Each cell
- * has a seed: the node through which the others join its gossip. Thread-safe.
+ * nodes of other cells send the leader reports ({@link Frame.Neighbours}): which members they no
+ * longer reach ({@code missing}), and whether they reach none ({@code alone}). Each cell has a
+ * seed: the node through which the others join its gossip. Thread-safe.
  */
 public final class GossipCells {
-  /** The maximum number of workers in one cell. */
   public static final int MAX_CELL_SIZE = 32;
 
   private static final class Cell {
@@ -37,7 +37,7 @@ public final class GossipCells {
   private final Map<Integer, Cell> cells = new HashMap<>();
   private final Map<NodeId, Integer> cellByNode = new HashMap<>();
 
-  /** The reports that list unreachable nodes, kept apart because there are few. */
+  /** The reports that list unreachable nodes, stored separately because there are few. */
   private final Map<NodeId, Frame.Neighbours> reportsWithMissing = new HashMap<>();
 
   /**
@@ -73,7 +73,6 @@ public final class GossipCells {
         + Math.floorMod(id.value().hashCode(), NodeNumbers.MAX_NUMBER);
   }
 
-  /** Returns the frame that tells the nodes of a cell their seed. */
   synchronized Frame.Cell cellFrame(int number) {
     Cell cell = cells.get(number);
     Frame.Neighbours seed = cell == null ? null : cell.reports.get(cell.seed);

@@ -23,7 +23,6 @@ public final class NodeClocks {
   /** Heartbeats per window; the estimate uses the current window and the previous one. */
   private static final int WINDOW_SIZE = 8;
 
-  /** How many samples must agree for an estimate. */
   private static final int MIN_AGREEING_SAMPLES = 3;
 
   /** Samples agree if they differ by at most this much. */

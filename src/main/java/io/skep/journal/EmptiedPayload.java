@@ -14,7 +14,6 @@ public final class EmptiedPayload {
 
   private EmptiedPayload() {}
 
-  /** Returns the bytes to store for a payload with this digest. */
   public static byte[] of(byte[] digest) {
     var stored = new byte[1 + DIGEST_BYTES];
     stored[0] = MARKER_BYTE;

@@ -28,11 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the types of events to the names and versions under which they are stored.
- *
- * <p>A name never changes, even if its class is renamed or moved. The version is incremented when
- * the stored format changes in more than an optional field; {@link EventMigrations} then converts
- * older versions.
+ * Maps the types of events to the names and versions under which they are stored. A name never
+ * changes, even if its class is renamed or moved. The version is incremented when the stored format
+ * changes in more than an optional field; {@link EventMigrations} then converts older versions.
  */
 final class EventManifests {
   private static final Map<Class<?>, Manifest> BY_CLASS =
@@ -47,11 +45,7 @@ final class EventManifests {
 
   private EventManifests() {}
 
-  /**
-   * The name and version of a stored format, written as {@code name/version}.
-   *
-   * @param version from 1
-   */
+  /** The name and version (from 1) of a stored format, written as {@code name/version}. */
   record Manifest(String name, int version) {
     static Manifest parse(String text) {
       int slash = text.lastIndexOf('/');
@@ -86,7 +80,9 @@ final class EventManifests {
     return found;
   }
 
-  /** Lists a kind's event types. Terms have none, as the journal serializes their event itself. */
+  /**
+   * Lists a kind's event types. Raft terms have none; the journal serializes their event itself.
+   */
   static Stream<Map.Entry<Class<?>, Manifest>> ofKind(EntityKind kind) {
     return switch (kind) {
       case SWARM ->
@@ -97,7 +93,9 @@ final class EventManifests {
               entry(ClusterEvent.UnlockKeyChanged.class, "unlock-key-changed", 1),
               entry(ClusterEvent.RootRotationStarted.class, "root-rotation-started", 1),
               entry(ClusterEvent.RootRotationFinished.class, "root-rotation-finished", 1),
+              // The root CA stays; cancels any rotation.
               entry(ClusterEvent.RootKept.class, "root-kept", 1),
+              // A join pass is a token with limited lifetime and uses.
               entry(ClusterEvent.JoinPassIssued.class, "join-pass-issued", 1),
               entry(ClusterEvent.JoinPassUsed.class, "join-pass-used", 1),
               entry(ClusterEvent.JoinPassRevoked.class, "join-pass-revoked", 1),
@@ -154,7 +152,7 @@ final class EventManifests {
               entry(SubscriptionEvent.RedeliveryStarted.class, "redelivery-started", 1),
               entry(SubscriptionEvent.RedeliveryFinished.class, "redelivery-finished", 1),
               entry(SubscriptionEvent.SubscriptionRemoved.class, "subscription-removed", 1));
-      case VOLUME ->
+      case VOLUME -> // CSI volumes. Returned: some of a node's tasks are done; vacated: all are.
           Stream.of(
               entry(VolumeEvent.VolumeCreated.class, "volume-created", 1),
               entry(VolumeEvent.VolumeProvisioned.class, "volume-provisioned", 1),
@@ -165,11 +163,12 @@ final class EventManifests {
               entry(VolumeEvent.VolumeReturned.class, "volume-returned", 1),
               entry(VolumeEvent.VolumeVacated.class, "volume-vacated", 1),
               entry(VolumeEvent.VolumeUnmounted.class, "volume-unmounted", 1),
-              entry(VolumeEvent.VolumeReleased.class, "volume-released", 1),
+              entry(VolumeEvent.VolumeReleased.class, "volume-released", 1), // By force.
               entry(VolumeEvent.VolumeDetached.class, "volume-detached", 1),
               entry(VolumeEvent.VolumeNodeGone.class, "volume-node-gone", 1),
               entry(VolumeEvent.VolumeFailed.class, "volume-failed", 1),
               entry(VolumeEvent.VolumeSuspended.class, "volume-suspended", 1),
+              // Lost events may have attached it to other nodes.
               entry(VolumeEvent.VolumeDoubted.class, "volume-doubted", 1),
               entry(VolumeEvent.VolumeDeleting.class, "volume-deleting", 1),
               entry(VolumeEvent.VolumeForgotten.class, "volume-forgotten", 1),
@@ -181,7 +180,7 @@ final class EventManifests {
               entry(DeploymentEvent.DeploymentFailed.class, "deployment-failed", 1),
               entry(DeploymentEvent.DeploymentAbandoned.class, "deployment-abandoned", 1),
               entry(DeploymentEvent.DeploymentEnded.class, "deployment-ended", 1));
-      case MOVE ->
+      case MOVE -> // Moves of local volumes to another node.
           Stream.of(
               entry(MoveEvent.MoveStarted.class, "move-started", 1),
               entry(MoveEvent.DataCopied.class, "data-copied", 1),
@@ -192,7 +191,7 @@ final class EventManifests {
               entry(MoveEvent.MoveAbandoned.class, "move-abandoned", 1),
               entry(MoveEvent.CopyDiscarded.class, "copy-discarded", 1),
               entry(MoveEvent.MoveForgotten.class, "move-forgotten", 1));
-      case DATA ->
+      case DATA -> // Findings and decisions about local volumes.
           Stream.of(
               entry(DataEvent.VolumeSeen.class, "local-volume-seen", 1),
               entry(DataEvent.VolumeLost.class, "local-volume-lost", 1),
@@ -223,6 +222,7 @@ final class EventManifests {
               entry(AccessEvent.ApprovalWithdrawn.class, "approval-withdrawn", 1),
               entry(AccessEvent.ApprovalUsed.class, "approval-used", 1),
               entry(AccessEvent.ApprovalReturned.class, "approval-returned", 1));
+      // Audit records of exec, attach and the like.
       case EXEC -> Stream.of(entry(ContainerEntered.class, "container-entered", 1));
       case HISTORY ->
           Stream.of(

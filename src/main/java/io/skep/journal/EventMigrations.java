@@ -6,29 +6,21 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts events stored in older formats, with one step for each older version.
- *
- * <p>A step converts the JSON tree of an event from its version to the next. Steps must never be
- * changed or removed; a test reads a stored sample of each version.
+ * Converts events stored in older formats. Each step converts the JSON tree of an event from one
+ * version to the next. Steps must never be changed or removed; a test reads a stored sample of each
+ * version.
  */
 final class EventMigrations {
   /** The migrations of this release. There are none yet, as all events are still in version 1. */
   static final EventMigrations CURRENT = new EventMigrations(Map.of());
 
+  // By the name and version that they convert.
   private final Map<Manifest, UnaryOperator<JsonNode>> steps;
 
-  /**
-   * @param steps each step, keyed by the manifest that it converts from
-   */
   EventMigrations(Map<Manifest, UnaryOperator<JsonNode>> steps) {
     this.steps = Map.copyOf(steps);
   }
 
-  /**
-   * Converts an event to a version.
-   *
-   * @throws IllegalArgumentException if a step is missing
-   */
   JsonNode migrate(Manifest written, int toVersion, JsonNode event) {
     var current = event;
     for (int version = written.version(); version < toVersion; version++) {

@@ -11,15 +11,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** A swarm's event store: the event log, leadership and membership, on any storage. Thread-safe. */
+/**
+ * A swarm's event store: the event log, leadership and membership, on any storage. An entity is an
+ * event-sourced object, such as a service; an index is a position in the log. Thread-safe.
+ */
 public interface SwarmJournal extends AutoCloseable {
-  /**
-   * The subdirectory of the journal whose files only reserve disk space for {@link
-   * #releaseReserve}.
-   */
+  /** The journal's subdirectory of ballast files, for {@link #releaseReserve}. */
   String RESERVE_DIRECTORY = "reserve";
 
-  /** All events, in order. */
   EventLog log();
 
   /** Encrypts with the swarm's key, for data that is derived from the events. */
@@ -101,17 +100,16 @@ public interface SwarmJournal extends AutoCloseable {
    */
   CompletionStage<?> removePayloadsAt(String persistenceId, List<Long> indexes);
 
-  /** Whether this journal supports {@link #removeArchived}. */
   default boolean canArchive() {
     return false;
   }
 
   /**
-   * Moves the start of the log forward, and completely deletes the given events up to that start.
-   * An entity whose last event is deleted is forgotten.
+   * Moves the start of the log forward, and completely deletes the given events up to that start,
+   * which have been copied to an archive. An entity whose last event is deleted is forgotten.
    *
    * @param indexes at most a few thousand, in order. The first call for a new start must pass none,
-   *     so that readers know about the gaps before there are any
+   *     so that readers expect missing events before there are any
    * @return fails if this manager is not the leader, or if the journal is unavailable
    */
   default CompletionStage<?> removeArchived(LogStart start, List<Long> indexes) {

@@ -45,7 +45,8 @@ import java.util.stream.Stream;
 /**
  * Asks the nodes to check their local volumes during one leader term, and stores the events that
  * {@link RecordUpdates} derives from the answers. A node is asked periodically, and immediately
- * after an event that affects its volumes. Thread-safe.
+ * after an event that affects its volumes. A {@link VolumeRecord} is what the swarm's state (the
+ * view) knows of a volume; a home is the node that has a service replica's data. Thread-safe.
  */
 final class VolumeWatch implements ViewListener {
   private static final Principal PRINCIPAL = Principal.system("volume-watch");
@@ -217,7 +218,7 @@ final class VolumeWatch implements ViewListener {
           new RecordUpdates(new LocalData(term.view().current()), node, leaderSince, now)
               .eventsFor(records, findings)) {
         var _ =
-            term.timed()
+            term.timed() // Commands with a timeout.
                 .data(term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))
                 .toCompletableFuture()
                 .join();

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class AdvertiseAddress {
   static final int DEFAULT_PORT = 2377;
 
-  /** Thrown for an address in a request that cannot be used. */
   public static final class InvalidAddressException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -37,7 +36,6 @@ public final class AdvertiseAddress {
 
   private AdvertiseAddress() {}
 
-  /** Parses the listen address. */
   public static HostPort listen(@Nullable String given) throws InvalidAddressException {
     if (given == null || given.isEmpty()) {
       throw new InvalidAddressException("invalid ListenAddr \"\": invalid empty address");

@@ -17,9 +17,9 @@ public final class Autolock implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Autolock.class);
 
   private final NodeKeys nodeKeys;
-  private final LiveView live;
+  private final LiveView live; // The swarm's current state.
   private final ViewListener listener;
-  private @Nullable Sealed appliedKey;
+  private @Nullable Sealed appliedKey; // The encrypted unlock key; null if autolock is off.
   private boolean hasApplied;
 
   public Autolock(NodeKeys nodeKeys, LiveView live) {

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * is recorded in the swarm's directory, so that settings that select another one are refused.
  */
 public final class JournalLocation {
-  /** The file in the swarm's directory that records which journal the swarm uses. */
   private static final String LOCATION_FILE = "journal.place";
 
   /** The location of the built-in journal, which is on the managers' own disks. */
@@ -30,7 +29,7 @@ public final class JournalLocation {
 
   private JournalLocation() {}
 
-  /** The configuration for the actor system. Workers have no journal. */
+  /** Adds the journal's settings to the configuration, except on a worker, which has no journal. */
   public static Config config(SwarmState state, Path swarmDir, Config config) {
     if (!state.isManager()) {
       return config;
@@ -52,7 +51,7 @@ public final class JournalLocation {
         : raft;
   }
 
-  /** Allows an empty Cassandra keyspace only while the swarm is being created or joined. */
+  /** Allows an empty keyspace ("may-found") only while the swarm is being created or joined. */
   private static Config bootstrap(Path swarmDir) {
     return ConfigFactory.parseMap(
         Map.of(CassandraConfig.JOURNAL + ".may-found", !SwarmState.existsIn(swarmDir)));
@@ -63,12 +62,10 @@ public final class JournalLocation {
     return isInCassandra(config) ? CASSANDRA_PREFIX + CassandraConfig.of(config).keyspace() : RAFT;
   }
 
-  /** Whether a location is a Cassandra keyspace. */
   public static boolean isCassandra(String location) {
     return location.startsWith(CASSANDRA_PREFIX);
   }
 
-  /** The same configuration with Cassandra as the journal. */
   public static Config withCassandra(Config config) {
     return ConfigFactory.parseMap(Map.of("skep.journal", "cassandra")).withFallback(config);
   }
@@ -81,7 +78,6 @@ public final class JournalLocation {
         : RAFT;
   }
 
-  /** Records the location in a swarm's directory. */
   public static void record(Path swarmDir, String location) throws IOException {
     AtomicFile.replace(
         swarmDir.resolve(LOCATION_FILE),
@@ -113,6 +109,7 @@ public final class JournalLocation {
     } else if (recorded.equals(RAFT) || isCassandra(recorded)) {
       requireSame(recorded, config);
     } else if (!isInCassandra(config)
+        // The local copy of Cassandra's newest events.
         && !Files.exists(journalDir(swarmDir).resolve("cassandra-tail"))) {
       LOG.warn("{} was damaged; written again, as this manager has never used Cassandra", file);
       record(swarmDir, RAFT);
@@ -123,7 +120,6 @@ public final class JournalLocation {
     }
   }
 
-  /** Whether the settings select Cassandra. */
   public static boolean isInCassandra(Config config) {
     return config.getString("skep.journal").equalsIgnoreCase(JournalKind.CASSANDRA.name());
   }

@@ -18,9 +18,9 @@ final class StateCopy {
 
   private StateCopy() {}
 
-  /** Restores the file from its copy, or updates the copy. No daemon may use the directory. */
+  /** Restores the file from its copy, or updates the copy. No Skep daemon may be running. */
   static void repair(Path swarm) {
-    if (Files.exists(swarm.resolve(SwarmState.LEFT_FILE))) {
+    if (Files.exists(swarm.resolve(SwarmState.LEFT_FILE))) { // The node has left the swarm.
       return;
     }
     Path file = swarm.resolve(SwarmState.FILE);

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * networks. It is sent as JSON and answered by an {@link AgentAnswer}. The type names on the wire
  * never change.
  *
- * <p>"Format N" is the compatibility level that a request needs, which rises with Skep's releases.
- * A "move" copies local volumes to another node in several passes. To "set aside" a volume is to
- * keep its data under a backup name, as an "old copy".
+ * <p>"Format N" is the compatibility level, rising with Skep's releases, that a request needs of
+ * the whole swarm or only of the receiving node. A "move" copies local volumes to another node in
+ * several passes. To "set aside" a volume is to keep its data under a backup name, as an "old
+ * copy".
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "q")
 @JsonSubTypes({
@@ -82,11 +83,7 @@ public sealed interface AgentQuestion {
   /** A request that concerns the local volumes of a move. Needs swarm format 4. */
   sealed interface AboutMove extends AgentQuestion {}
 
-  /**
-   * Asks for the contents and users of local volumes, and for the free disk space.
-   *
-   * @param sizes whether to count bytes and files, which takes as long as {@code du}
-   */
+  /** Asks for free disk space, and volumes' contents, users and (slow, like {@code du}) sizes. */
   record SurveyVolumes(List<String> volumes, boolean sizes)
       implements AboutMove, Typed<AgentAnswer.Surveyed> {
     public SurveyVolumes {
@@ -100,10 +97,8 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Gives the copies that the last pass of a move has staged their real names. Existing volumes
-   * with those names are set aside.
-   *
-   * @param version the log index of the causing event
+   * Renames the copies that the last pass of a move has staged to their real names, and sets aside
+   * existing volumes with those names. The version is the log index of the causing event.
    */
   record AdoptVolumes(String move, long version, List<String> volumes)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
@@ -174,7 +169,10 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Starts or continues one end of a transfer, and asks for progress. Needs swarm format 4. */
+  /**
+   * Starts or continues one end of a node-to-node transfer of an image or volumes (the cargo), and
+   * asks for progress. The ticket tells how the ends meet. Needs swarm format 4.
+   */
   record Transfer(Ticket ticket, boolean sends, Cargo cargo)
       implements Typed<AgentAnswer.Transferred> {
     @Override
@@ -200,11 +198,7 @@ public sealed interface AgentQuestion {
   /** Asks for the last output of a failed task, by container name. Needs swarm format 3. */
   record ReadOutput(TaskId task, String container) implements AgentQuestion {}
 
-  /**
-   * Pulls an image that a task will need soon. Needs swarm format 3.
-   *
-   * @param auth null if the registry needs no credentials; the agent never stores them
-   */
+  /** Pulls an image ahead of its task. The agent never stores auth. Needs swarm format 3. */
   record PullImage(String image, @Nullable RegistryAuth auth) implements Typed<AgentAnswer.Pulled> {
     @Override
     public Class<AgentAnswer.Pulled> answerType() {
@@ -287,7 +281,6 @@ public sealed interface AgentQuestion {
    */
   record OpenPaths(int port, int mtu, List<Peer> nodes, @Nullable Scope scope)
       implements AgentQuestion {
-    /** Variants of the check. */
     public enum Scope {
       /** Also probes the paths to tasks; nodes before format 4 skip those. */
       TASKS,
@@ -303,7 +296,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Sends probes to these nodes and tasks; {@code check} is from the {@link OpenPaths} reply. */
+  /** Probes these nodes and task sockets; {@code check} is from the {@link OpenPaths} reply. */
   record TryPaths(
       long check, List<String> to, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
       implements AgentQuestion {
@@ -369,7 +362,7 @@ public sealed interface AgentQuestion {
    */
   record ReadUsage(List<String> services, int slots, long now, long end, long step, int points)
       implements AgentQuestion {
-    /** Copies the list, and bounds the size of the response. */
+    /** Bounds the size of the response. */
     public ReadUsage {
       services = List.copyOf(services);
       step = Math.clamp(step, 1, 3_600_000);

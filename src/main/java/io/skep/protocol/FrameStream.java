@@ -36,7 +36,6 @@ public final class FrameStream {
 
   private FrameStream() {}
 
-  /** The actor's outgoing frames. */
   public interface Out {
     /** Sends a frame; returns false if the session has ended or the queue is full. */
     boolean send(Frame frame);
@@ -58,7 +57,6 @@ public final class FrameStream {
     ACK
   }
 
-  /** Returns the handler of one WebSocket. */
   public static <M> Flow<Message, Message, NotUsed> of(SessionActor<M> actor) {
     return Flow.<Message, Message, NotUsed>fromMaterializer(
             (materializer, attributes) -> connect(actor.start(), actor.wrap(), materializer))
@@ -113,7 +111,7 @@ public final class FrameStream {
         .to(sink);
   }
 
-  /** Returns the text of a message. Binary messages are drained and ignored. */
+  /** Returns the text of a message. A binary one becomes a frame of unknown type, to be ignored. */
   private static CompletionStage<String> text(Message message, Materializer materializer) {
     if (!message.isText()) {
       message.asBinaryMessage().getStreamedData().runWith(Sink.ignore(), materializer);

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * it, and kept only in memory.
  *
  * @param object the kind and id, as {@code secret|ID}
- * @param base64 the payload
  * @param templating the template language of the payload, null if it is not a template
  */
 public record Payload(String object, String base64, @Nullable String templating) {

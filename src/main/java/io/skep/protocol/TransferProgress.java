@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the progress of the node-to-node transfers of images and volumes that this manager runs as
- * the leader. Thread-safe.
+ * Tracks the progress of the node-to-node transfers that this manager runs as the leader. The
+ * {@link Cargo} is an image or volumes; its destination is their key on the receiver. Thread-safe.
  */
 public final class TransferProgress {
   private final Map<Key, Progress> transfers = new ConcurrentHashMap<>();
@@ -15,7 +15,7 @@ public final class TransferProgress {
 
   private record Key(NodeId to, String destination) {}
 
-  /** The progress of one transfer, in bytes; {@code total} is 0 while it is unknown. */
+  /** The progress of one transfer; the total is 0 while it is unknown. */
   public record Progress(NodeId from, NodeId to, Cargo cargo, long done, long total) {
     private Key key() {
       return new Key(to, cargo.destination());

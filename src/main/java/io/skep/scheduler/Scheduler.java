@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds nodes for pending tasks. Keeps a model of nodes and tasks, which is updated with each
- * event.
+ * event. A {@link Claim} is the resources and ports that one task occupies on a node.
  *
- * <p>Not thread-safe. All state is derived from the view, so {@link #of} can create an equal
- * scheduler at any time. A placement reserves its resources immediately, so that the next round
- * does not use them again; if the placement is refused, {@link #refresh} releases them.
+ * <p>Not thread-safe. All state is derived from the view (the swarm's state), so {@link #of} can
+ * create an equal scheduler at any time. A placement reserves its resources immediately, so that
+ * the next round does not use them again; if the placement is refused, {@link #refresh} releases
+ * them.
  */
 public final class Scheduler {
   private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
@@ -46,7 +47,7 @@ public final class Scheduler {
 
   private Instant leaderSince;
   private SwarmView currentView;
-  private SickNodes sickNodes;
+  private SickNodes sickNodes; // Nodes with a problem, such as a full disk.
 
   private Scheduler(SwarmView view, Instant leaderSince) {
     this.currentView = view;
@@ -58,7 +59,6 @@ public final class Scheduler {
     return of(view, Instant.MIN);
   }
 
-  /** Creates the scheduler of a leader that took office at the given time. */
   public static Scheduler of(SwarmView view, Instant leaderSince) {
     Scheduler scheduler = new Scheduler(view, leaderSince);
     view.nodes()
@@ -93,6 +93,7 @@ public final class Scheduler {
             pending.capacityChanged();
           }
         }
+        // MOVE and DATA are about local volumes.
         case SWARM, VOLUME, MOVE, DATA -> pending.capacityChanged();
         default -> {}
       }
@@ -209,7 +210,6 @@ public final class Scheduler {
     return pending.firstDeadline(task -> true);
   }
 
-  /** Returns when the first wait of a task of this service ends. */
   public Optional<Instant> wakeAt(ServiceId service) {
     return pending.firstDeadline(task -> task.serviceId().equals(service));
   }

@@ -31,6 +31,7 @@ public final class VolumeSharers {
         ClusterMount.of(task.spec()).stream()
             .flatMap(mount -> volumes.named(mount.source()).flatMap(volumes::get).stream())
             .filter(
+                // Whether two readers can share it.
                 volume -> volume.mode().attachesToOneNode() && volume.mode().allows(false, false))
             .map(Volume::name)
             .collect(Collectors.toSet());

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Static IP addresses, which every task of a service gets. Each is an auxiliary address of its
- * network, so it is never allocated to anything else, not even between two tasks.
+ * network ({@code --aux-address}), so it is never allocated to anything else, not even between two
+ * tasks. {@link SharedObjects} is the part of the swarm's state that has the networks.
  */
 public final class FixedAddresses {
   private FixedAddresses() {}
@@ -23,7 +24,6 @@ public final class FixedAddresses {
     return value == null ? List.of() : List.of(value.split(",", -1));
   }
 
-  /** Returns the fixed address of a task in a network; empty if it has none there. */
   public static Optional<AllocatedAddress> inNetwork(
       SharedObjects shared, @Nullable TaskSpec task, NetworkId network) {
     return requestedBy(task).stream()

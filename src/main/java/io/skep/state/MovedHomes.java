@@ -16,13 +16,14 @@ import org.pcollections.PMap;
 
 /**
  * Updates the <i>homes</i> of slots (the nodes that hold their local volumes) after a volume move
- * has switched to the new node. A move consists of parts: groups of volumes that move together.
+ * has switched to the new node. A move consists of parts: groups of volumes that move together. A
+ * {@link Use} is one volume of one slot (a service replica). {@link SlotData} also records the
+ * slot's last change of node ({@code move}) and the log index of its last task ({@code used}).
  */
 record MovedHomes(Host from, Part part) {
   /** How many IDs and host names of a volume's former nodes are remembered. */
   private static final int MAX_MOVED_FROM = 16;
 
-  /** Returns the homes after the part with this number has moved. */
   static DataHomes after(DataHomes before, MoveSpec move, int partNumber) {
     MovedHomes mover = new MovedHomes(move.from(), move.parts().get(partNumber));
     PMap<String, PMap<Long, SlotData>> all = before.services();
@@ -47,6 +48,7 @@ record MovedHomes(Host from, Part part) {
 
   /** Adds a home on the old host for a slot that only reads the volume, so that it moves too. */
   private SlotData ensureHome(Use use, SlotData data) {
+    // The source is the volume's name in the spec, which may be a template.
     Home home = new Home(use.source(), use.volume(), from.id(), from.hostname(), "", 0);
     return data.homesOf(List.of(use.source())).isEmpty()
         ? new SlotData(
@@ -56,7 +58,7 @@ record MovedHomes(Host from, Part part) {
         : data;
   }
 
-  /** Moves the slot's affected homes, including those that a rollback would restore. */
+  /** Moves the slot's affected homes, including those that a rollback would restore (undo). */
   private SlotData moveHomes(String service, long slot, SlotData data) {
     List<String> sources =
         part.uses().stream()
@@ -95,8 +97,9 @@ record MovedHomes(Host from, Part part) {
         to.id(),
         to.hostname(),
         to.address(),
-        Math.max(1, home.writer()),
+        Math.max(1, home.writer()), // Log index of the last task that used it; 0 if none.
         home.restored(),
+        // Former homes, which have an older copy.
         home.earlier().stream().filter(node -> !node.equals(to.id())).toList(),
         Stream.concat(home.movedFrom().stream(), Stream.of(from.id().value(), from.hostname()))
             .distinct()

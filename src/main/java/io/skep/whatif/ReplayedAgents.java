@@ -31,8 +31,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the nodes in a what-if replay. Each replayed task imitates a recorded task of its slot:
- * its node reports the same phases (preparing, starting, running, stopping) and the same end.
+ * Simulates the nodes in a what-if replay, which reruns the recorded history with changes, on a
+ * virtual clock. Each replayed task imitates a recorded task of its slot (service replica): its
+ * node reports the same phases (preparing, starting, running, stopping) and the same end.
  */
 final class ReplayedAgents {
   /**
@@ -43,7 +44,6 @@ final class ReplayedAgents {
 
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
-  /** A replayed task, with the lifecycle of the recorded task that it imitates. */
   private static final class ReplayedTask {
     final TaskLifecycle lifecycle;
     final Map<Phase, Integer> phaseCounts = new EnumMap<>(Phase.class);

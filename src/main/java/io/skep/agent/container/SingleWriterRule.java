@@ -30,13 +30,12 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
   enum Owner {
     THIS_NODE,
     FORMER_NODE,
-    /** Another swarm, or a user of the engine. */
+    /** Another swarm, or a user of the Docker Engine. */
     OTHER
   }
 
   /** A container that must stop first, and those of the task's volumes that it writes to. */
   public record Blocker(ContainerSummary container, Owner owner, List<String> sharedVolumes) {
-    /** Returns the message that the waiting task shows as its error. */
     public String message() {
       String id = container.id().substring(0, Math.min(12, container.id().length()));
       String shared =
@@ -55,10 +54,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
     }
   }
 
-  /**
-   * Whether the task can be blocked at all: it has mounts or volumes, or {@link
-   * #needsExclusiveSlot}.
-   */
+  /** Whether the task can be blocked at all. A one-off task ({@code skep run}) cannot. */
   public static boolean appliesTo(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     return !OneOff.isOneOff(task.serviceId())

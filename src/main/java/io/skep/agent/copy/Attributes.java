@@ -11,10 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The metadata of an inode that is copied to another host along with its content.
- *
- * @param mode the file type and permissions
- * @param extended the extended attributes by name, with values in hexadecimal
+ * The metadata of an inode that is copied to another host along with its content. The mode has the
+ * file type and permissions; the extended attributes have their values in hexadecimal.
  */
 record Attributes(
     int mode,

@@ -29,8 +29,8 @@ public final class TreeSender implements Closeable {
 
   private final Path scratchDir;
   private final InstantSource clock;
-  private @Nullable Index index;
-  private @Nullable ScratchFile chunkLists;
+  private @Nullable Index index; // What the receiver has after the previous pass.
+  private @Nullable ScratchFile chunkLists; // The hashes of its files' chunks.
   private long previousPassId;
 
   /**
@@ -62,6 +62,7 @@ public final class TreeSender implements Closeable {
       if (previousId == 0 && !pass.isFinal()) {
         root.inode().syncFileSystem(); // Much faster than writing back each new file separately.
       }
+      // Reads whether the receiver remembers the previous pass.
       if (!in.readBoolean() || index == null || chunkLists == null) {
         close();
         index = new Index(scratchDir);
@@ -73,6 +74,7 @@ public final class TreeSender implements Closeable {
       Index newIndex = new Index(scratchDir);
       index = newIndex;
       try (previousIndex;
+          // IDs of the receiver's reusable hard links.
           DiskMap claimedPoolIds = new DiskMap(scratchDir);
           ContentSender content = new ContentSender(pass, stamps, lists, out)) {
         FileSender files = new FileSender(previousIndex, newIndex, claimedPoolIds, content, out);

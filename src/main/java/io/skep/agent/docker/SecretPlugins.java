@@ -105,7 +105,7 @@ public final class SecretPlugins implements SecretDrivers {
       Thread.currentThread().interrupt();
     } finally {
       releaseLimiter(key);
-      // no effect unless an exception was thrown
+      // No effect unless an exception was thrown.
       result.complete(new Failure("could not be called"));
     }
   }

@@ -1,10 +1,9 @@
 package io.skep.agent.engine;
 
-/** A call to the engine failed. The message is the engine's own if it gave one. */
+/** A call to the Docker Engine failed. The message is the engine's own if it gave one. */
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The message if nothing listens at the address of the engine. */
   public static final String NOT_RUNNING = "the Docker Engine is not running";
 
   private final Kind kind;
@@ -19,7 +18,6 @@ public final class EngineException extends RuntimeException {
     this.kind = kind;
   }
 
-  /** The kind of failure, which decides whether to retry. */
   public enum Kind {
     /** The engine could not be reached or did not answer in time; a retry may help. */
     UNAVAILABLE,
@@ -55,7 +53,6 @@ public final class EngineException extends RuntimeException {
     return kind;
   }
 
-  /** Whether a retry may help. */
   public boolean isTemporary() {
     return kind == Kind.UNAVAILABLE;
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Reads from {@code /proc/net} the ports on which this host's programs listen. */
 public final class HostListeners {
   private static final String TCP_LISTEN = "0A";
-  private static final String TCP_CLOSE = "07";
+  private static final String TCP_CLOSE = "07"; // The state of an unconnected UDP socket.
 
   private HostListeners() {}
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the containers on this host's engine that mount a cluster volume. */
+/** Finds the containers in this host's Docker Engine that mount a cluster (CSI) volume. */
 record VolumeUsers(Engine engine) {
   /** The default stop grace period, because the service's own is not known here. */
   private static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(10);
@@ -35,10 +35,11 @@ record VolumeUsers(Engine engine) {
         engine.remove(container.id());
       } else if (node.equals(self.value())) {
         refusal = new AgentAnswer.Unable("a container still uses the volume");
-      } else if (node.equals(request.holder().value())) {
+      } else if (node.equals(request.holder().value())) { // The node that had the volume.
         engine.stop(container.id(), STOP_GRACE_PERIOD);
       } else {
         refusal =
+            // The result of the unmount, with this error.
             new AgentAnswer.VolumeWork(
                 "container %s of an earlier node of this host still uses it; stop that container"
                     .formatted(container.name()));

@@ -18,7 +18,11 @@ import io.skep.model.spec.node.NodeSpec;
 import java.io.IOException;
 import java.util.List;
 
-/** Determines the permissions for writes to nodes, the swarm, networks, secrets and configs. */
+/**
+ * Determines the permissions for writes to nodes, the swarm, networks, secrets and configs, and
+ * describes each change for a second user who may have to approve it. A payload is a secret or a
+ * config. A request with {@link Effect#BY_ENGINE} is carried out by the Docker Engine.
+ */
 final class ObjectRequests {
   private ObjectRequests() {}
 
@@ -33,7 +37,7 @@ final class ObjectRequests {
         .harmlessIf(old.equals(sent));
   }
 
-  /** Needs read access to all services, because a move may stop, and its errors name, any task. */
+  /** Moving local volumes needs read access to all services: it may stop, or name, any task. */
   static RequestActions moveData(RequestContext context) throws IOException {
     return context
         .on(context.pinObject())

@@ -52,7 +52,7 @@ public final class Sessions {
         .map(SignIn::principal);
   }
 
-  /** The groups that a client had when it last signed in. */
+  /** The groups that a client belonged to when it last signed in. */
   synchronized List<String> groups(Principal principal) {
     return sessions.reversed().values().stream()
         .filter(each -> each.principal().equals(principal))

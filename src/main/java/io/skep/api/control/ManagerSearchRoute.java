@@ -19,7 +19,7 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
    * The response: the addresses of the responding manager.
    *
    * @param raft host and port of its Raft server
-   * @param control host and port of its control port
+   * @param control host and port of its control port, on which it serves other nodes
    * @param others the control addresses that other managers have announced to it
    */
   public record Found(String node, String raft, String control, List<String> others) {
@@ -35,7 +35,7 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
   private CompletionStage<HttpResponse> exchangeAddresses(ControlRequest request) {
     NodeId caller = request.identity().node();
     return request
-        .json(AddressChangeRoute.Moved.class)
+        .json(AddressChangeRoute.Moved.class) // The caller's current addresses.
         .thenApply(
             addresses -> {
               hints.announce(caller, addresses.validate().control());

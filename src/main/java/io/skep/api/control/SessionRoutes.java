@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** The control port's routes on which agents open sessions and upload container logs. */
+/** A manager's routes on which the nodes' agents open sessions and upload container logs. */
 public final class SessionRoutes {
   private final ActorSystem<?> system;
   private final ActorRef<SessionServer.Message> sessionServer;

@@ -9,12 +9,7 @@ import java.util.Optional;
 /** The time span given by the {@code since} and {@code until} parameters. */
 record EventSpan(Optional<Instant> since, Optional<Instant> until) {
 
-  /**
-   * Parses both parameters. Errors match those of the engine, which checks them first.
-   *
-   * @throws ApiException 400 if a value is not a number of seconds, or {@code since} is after
-   *     {@code until}
-   */
+  /** Parses both parameters, or throws the same 400 as the Docker Engine, which checks first. */
   static EventSpan of(Query query) {
     EventSpan span = new EventSpan(time(query.text("since")), time(query.text("until")));
     if (span.until.isPresent() && span.until.get().isBefore(span.since.orElse(Instant.MIN))) {

@@ -16,8 +16,9 @@ import org.apache.pekko.stream.QueueOfferResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the events of the current swarm into a queue. If the daemon joins another swarm, that
- * swarm's whole log follows, and then its new events. If the queue overflows, it fails.
+ * Puts the logged events of the current swarm into a queue, for {@code docker events}. If the Skep
+ * daemon joins another swarm, that swarm's whole log follows, and then its new events. The view is
+ * the swarm's state, built from the log. If the queue overflows, it fails.
  */
 final class SwarmFollower {
   private final SwarmLifecycle lifecycle;
@@ -70,7 +71,7 @@ final class SwarmFollower {
     return start;
   }
 
-  /** Queues new events. Takes the follower's lock, so that the derivation is set beforehand. */
+  /** Queues new events. Takes the follower's lock, so that the converter is set beforehand. */
   private final class QueueingListener implements ViewListener {
     private @Nullable EventDerivation derivation;
 

@@ -33,9 +33,8 @@ public final class InternalRequest {
   private InternalRequest() {}
 
   /**
-   * Sends a record to the leader; fails with {@link ApiException} if the leader reports an error.
-   *
-   * @param localHandler handles the request if this manager leads
+   * Sends a record to the leader, or to {@code localHandler} if this manager is the leader. Fails
+   * with {@link ApiException} if the leader reports an error.
    */
   public static CompletionStage<Void> send(
       Gate gate, Principal principal, String path, Record body, Handler localHandler) {
@@ -71,7 +70,6 @@ public final class InternalRequest {
         .thenApply(response -> JSON.convertValue(response.get(), type));
   }
 
-  /** Builds the leader's response to an internal request. */
   public static ApiResponse response(Record body) {
     return ApiResponse.json(200, JSON.valueToTree(body));
   }
@@ -112,7 +110,6 @@ public final class InternalRequest {
             });
   }
 
-  /** Parses the body of an internal request. */
   public static <T extends Record> T read(ApiRequest request, Class<T> type) {
     return JSON.convertValue(request.json(), type);
   }

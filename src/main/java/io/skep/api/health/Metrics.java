@@ -39,8 +39,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Prometheus metrics of this daemon. Only managers export metrics of the swarm, each from its
- * own view. So the values may differ between managers, for example in a network partition.
+ * The Prometheus metrics of this Skep daemon. Only managers export metrics of the swarm, each from
+ * its own view (copy of the swarm's state). So they may differ, for example in a network partition.
  */
 public final class Metrics {
   private static final double[] LATENCY_BUCKETS = {
@@ -327,7 +327,6 @@ public final class Metrics {
         .register(registry);
   }
 
-  /** Records how long it took until a write to the journal was durable. */
   public void recordJournalWrite(long nanos) {
     writes.observe(seconds(nanos));
   }
@@ -382,7 +381,6 @@ public final class Metrics {
     return registry.scrape();
   }
 
-  /** Responds with all metrics in the text format of Prometheus. */
   public CompletionStage<ApiResponse> handleScrape(ApiRequest request) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();

@@ -6,20 +6,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error response: an HTTP status and the message for the client.
- *
- * <p>It has no stack trace, because it describes a refused request and not a bug.
+ * An error response: an HTTP status and the message for the client. It has no stack trace, because
+ * it describes a refused request and not a bug.
  */
 public final class ApiException extends RuntimeException {
 
   private final int status;
 
-  /**
-   * Creates an error response.
-   *
-   * @param status 400 to 599
-   * @param message the value of {@code message} in the body
-   */
   public ApiException(int status, String message) {
     super(message, null, false, false);
     if (status < 400 || status > 599) {
@@ -37,10 +30,7 @@ public final class ApiException extends RuntimeException {
     return message == null ? "" : message;
   }
 
-  /**
-   * Blocks until the stage completes. If it fails with an ApiException, that is rethrown; any other
-   * failure is thrown with status 503.
-   */
+  /** Blocks until the stage completes. Rethrows an ApiException; other failures become a 503. */
   public static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().join();

@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 /** A version of the Docker Engine API, such as {@code 1.41}; ordered by major, then minor. */
 public record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
 
-  /** The oldest supported version. */
   public static final ApiVersion MINIMUM = new ApiVersion(1, 24);
 
   /** The newest supported version, which is also used for paths without a version. */
@@ -20,10 +19,7 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
   private static final Comparator<ApiVersion> ORDER =
       Comparator.comparingInt(ApiVersion::major).thenComparingInt(ApiVersion::minor);
 
-  /**
-   * Parses a version as the engine's router does; empty if it has characters other than digits and
-   * dots.
-   */
+  /** Parses a version as the Docker Engine does; empty unless it is only digits and dots. */
   public static Optional<ApiVersion> parse(String text) {
     Matcher found = TEXT.matcher(text);
     if (!found.matches()) {
@@ -35,7 +31,6 @@ public record ApiVersion(int major, int minor) implements Comparable<ApiVersion>
             Integer.parseInt(found.group(1)), minor == null ? 0 : Integer.parseInt(minor)));
   }
 
-  /** Whether this version is the given one or newer. */
   public boolean atLeast(int otherMajor, int otherMinor) {
     return compareTo(new ApiVersion(otherMajor, otherMinor)) >= 0;
   }

@@ -47,19 +47,12 @@ final class RequestDispatcher {
   private final String requestIdPrefix = Long.toString(System.currentTimeMillis(), 36);
   private final AtomicLong requests = new AtomicLong();
 
-  /**
-   * Handles requests of clients; headers that only managers may send are ignored.
-   *
-   * @param oldestVersion the oldest API version that is currently supported
-   */
+  /** Handles requests of clients; headers that only managers may send are ignored. */
   RequestDispatcher(Router router, ActorSystem<?> system, Supplier<ApiVersion> oldestVersion) {
     this(router, system, oldestVersion, false);
   }
 
-  /**
-   * Handles requests forwarded by other managers, whose engines may support older API versions than
-   * the local one.
-   */
+  /** For requests from other managers, whose Docker Engines may support older API versions. */
   static RequestDispatcher forForwardedRequests(Router router, ActorSystem<?> system) {
     return new RequestDispatcher(router, system, () -> ApiVersion.MINIMUM, true);
   }
@@ -84,7 +77,7 @@ final class RequestDispatcher {
     return router.match(method, target);
   }
 
-  /** The engine's error response for an unsupported API version; empty if it is supported. */
+  /** The Docker Engine's error for an unsupported API version; empty if it is supported. */
   Optional<ApiResponse> versionError(RequestTarget target) {
     if (target.version().isEmpty()) {
       return Optional.empty();

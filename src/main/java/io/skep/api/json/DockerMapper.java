@@ -21,11 +21,10 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 
 /**
- * Reads and writes the JSON of the Docker Engine API in the same way as Go's encoding/json.
- *
- * <p>When writing, times are formatted as RFC3339Nano, and {@code < > &} are escaped. When reading,
- * {@link GoShape} first checks the types and reports errors with Go's messages, so Jackson only
- * gets valid input.
+ * Reads and writes the JSON of the Docker Engine API in the same way as Go's encoding/json. When
+ * writing, times are formatted as RFC3339Nano, and {@code < > &} are escaped. When reading, {@link
+ * GoShape} first checks the types and reports errors with Go's messages, so Jackson only gets valid
+ * input.
  */
 public final class DockerMapper {
   private static final ObjectMapper MAPPER = create();
@@ -43,11 +42,7 @@ public final class DockerMapper {
         .build();
   }
 
-  /**
-   * Reads a record of the API.
-   *
-   * @throws ApiException 400 with the message of Go's decoder if a field has the wrong type
-   */
+  /** Reads a record of the API. Throws a 400 with Go's message if a field has the wrong type. */
   public static <T extends Record> T read(JsonNode node, Class<T> type) {
     return convert(GoShape.normalize(node, type), type);
   }

@@ -40,6 +40,7 @@ public record DrainRoutes(Gate gate) {
             .put("node", node.value())
             .put("name", names.node(node))
             .put("state", found.map(it -> it.isDone() ? "drained" : "draining").orElse("none"))
+            // No task is overdue or left without a replacement.
             .put("clean", found.map(DrainProgress::isClean).orElse(true));
     ArrayNode tasks = json.putArray("tasks");
     found.ifPresent(
@@ -59,7 +60,8 @@ public record DrainRoutes(Gate gate) {
             .put("slot", departure.task().slot())
             .put("phase", departure.phase().name().toLowerCase(Locale.ROOT))
             .put("reason", departure.reason())
-            .put("overdue", departure.overdue())
+            .put("overdue", departure.overdue()) // Still on the node at the drain's deadline.
+            // Running, and cannot be replaced before the deadline.
             .put("stays", departure.stays());
     Optional.ofNullable(departure.to()).ifPresent(to -> json.put("to", names.node(to)));
     return json;

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts the JSON of a backing network, which Skep creates on a node's engine for the tasks on a
- * swarm network. To the engine it is an ordinary network; clients see the swarm network, with the
- * details from this node.
+ * Converts the JSON of a backing network, which Skep creates in a node's Docker Engine for the
+ * tasks on a swarm network. To the engine it is an ordinary network; clients see the swarm network,
+ * with the details from this node. The gateway network is {@code docker_gwbridge}.
  */
 public final class BackingNetworkJson {
   private BackingNetworkJson() {}
@@ -63,7 +63,6 @@ public final class BackingNetworkJson {
     return backing;
   }
 
-  /** Converts the engine's response about a network for clients. */
   static ApiResponse forClient(ApiResponse response) {
     JsonNode network = parseBody(response);
     return swarmId(network).isPresent() || isGateway(network)

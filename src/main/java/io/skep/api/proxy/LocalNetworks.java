@@ -34,7 +34,6 @@ public final class LocalNetworks {
     this.creation = new NetworkCreation(engineProxy);
   }
 
-  /** Forwards the request unchanged. */
   public CompletionStage<ApiResponse> forward(ApiRequest request) {
     return RelayedRequests.send(engineProxy, request, request.rawQuery(), request.body())
         .thenApply(RelayedRequests::toResponse);
@@ -52,6 +51,7 @@ public final class LocalNetworks {
 
   /** Prunes the engine's networks, except backing networks. */
   public CompletionStage<ApiResponse> prune(ApiRequest request) {
+    // 400 if they are malformed.
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
     // Only if absent: the engine skips only networks that have all the "label!" labels.
     filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
@@ -98,7 +98,7 @@ public final class LocalNetworks {
    *
    * @param name the name on the engine
    * @param swarmName the name in the swarm; differs if a local network already has that name
-   * @param oldAddresses see {@link NodeResolver#legacyAddresses}
+   * @param oldAddresses the DNS addresses of an internal overlay that Skep 0.2.0 created
    */
   public record Backing(
       String name, String swarmId, String swarmName, boolean overlay, List<String> oldAddresses) {

@@ -38,7 +38,6 @@ public final class AuditDetails {
         : list.valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Returns the label followed by the value, or nothing if the value is empty. */
   static Stream<String> detail(String label, JsonNode value) {
     String text = value.asText("");
     return text.isEmpty() ? Stream.empty() : Stream.of(label + " " + text);

@@ -34,8 +34,6 @@ import java.util.concurrent.Executor;
 /**
  * {@code GET /skep/v1/services/{id}/lines}: a service's log in pages from its end, or as a
  * download. Runs on the leader, because only the leader has sessions with the agents.
- *
- * @param blockingExecutor runs the work that blocks
  */
 public record LineRoutes(Gate gate, Executor blockingExecutor) {
   public void addTo(Router.Builder routes) {

@@ -115,7 +115,7 @@ final class LogStream implements ViewListener {
     scheduleScan();
   }
 
-  /** Called on the thread that updates the view, so it must not wait for readers or clients. */
+  /** Called on the thread that updates the swarm's state, so it must not wait for any client. */
   @Override
   public void changed(SwarmView view, List<LoggedEvent> events) {
     scheduleScan();
@@ -153,7 +153,7 @@ final class LogStream implements ViewListener {
     return next;
   }
 
-  /** The engine immediately ends the log of an unstarted container, even when following. */
+  /** The Docker Engine immediately ends the log of an unstarted container, even when following. */
   private static boolean hasStarted(Task task) {
     return task.status().hasContainerId()
         && (task.status().hasStartedContainer() || task.state().isAfter(TaskState.STARTING));
@@ -254,7 +254,7 @@ final class LogStream implements ViewListener {
 
     @Override
     public void end(@Nullable String error) {
-      boolean mayRestart =
+      boolean mayRestart = // A service with Compose semantics restarts its container in place.
           query.follow() && error == null && ComposeService.hasComposeBehaviour(task.spec());
       finishReader(
           () -> {

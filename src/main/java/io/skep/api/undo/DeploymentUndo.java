@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Plans the undo of a deployment (one {@code skep deploy}), which takes a single request. */
+/**
+ * Plans the undo of a deployment (one {@code skep deploy}), which takes a single request. The view
+ * is a snapshot of the swarm's state. A {@link StackCommand} is one {@code docker stack deploy} or
+ * {@code docker stack rm}, made of several requests.
+ */
 record DeploymentUndo(ActiveSwarm swarm, SwarmView view, ApiRequest request, StackHistory stacks) {
   /** Returns the undo plan as JSON; empty if the query names no deployment. */
   Optional<ObjectNode> plan() {

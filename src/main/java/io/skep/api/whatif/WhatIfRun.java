@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running what-if simulation, on its own thread. Only one runs at a time, so that simulations
- * take at most one CPU and a bounded amount of memory from the manager.
+ * A running what-if simulation, which replays recorded history with hypothetical changes on its own
+ * thread. Only one runs at a time, to take at most one CPU and bounded memory from the manager.
  */
 final class WhatIfRun {
   private static final Logger LOG = LoggerFactory.getLogger(WhatIfRun.class);

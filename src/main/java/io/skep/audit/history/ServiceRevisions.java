@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a service's revisions on demand, as of a view of the swarm. May read from disk.
+ * Reads a service's revisions on demand, as of a view (snapshot) of the swarm. May read from disk.
+ * History retention may have moved old events to an archive, or erased their content.
  *
  * <p>A series is a run of automatic updates of one kind, such as scheduled runs or scalings. Their
  * events are "marked" with their revision number and the start of the series, so a series of any
@@ -184,10 +185,8 @@ public final class ServiceRevisions {
   private record Span(@Nullable Position before, long first, Position last) {}
 
   /**
-   * Returns a page with the newest revisions below {@code before}.
-   *
-   * @param limit the maximum number of lines
-   * @param collapse whether to collapse a series of runs or scalings into one line
+   * Returns at most {@code limit} entries with the newest revisions below {@code before}. With
+   * {@code collapse}, a series of runs or scalings is one entry.
    */
   public RevisionPage page(long before, int limit, boolean collapse) {
     RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, newest);
@@ -262,7 +261,7 @@ public final class ServiceRevisions {
                     "the retention has just removed revision " + position.revision()));
   }
 
-  /** Stops at an emptied event, as the many events after it cannot belong to the revision. */
+  /** Stops at an erased event, as the many events after it cannot belong to the revision. */
   private Stream<StoredEvent> eventsUntilEmptied(long sequenceNr) {
     return events.from(sequenceNr).takeWhile(event -> !event.isEmptied());
   }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes, for users, the events of cluster volumes. */
+/** Summarizes, for users, an event of a cluster (CSI) volume, given the swarm's state before it. */
 final class VolumeSummary {
-  private final String actor;
-  private final String subject;
+  private final String actor; // Who caused the event.
+  private final String subject; // The volume, as shown to users.
   private final SwarmView before;
   private final List<Attachment> attachments;
 

@@ -99,7 +99,7 @@ public final class OutputCommand implements Callable<Integer> {
                                 suffix.substring(position.length() + 1).replaceFirst("@.*", ""))));
   }
 
-  /** Fetches the output for an argument that is not a service, by resolving it with "why". */
+  /** For an argument that is no service, asks the API of "skep why" (told: in summarized form). */
   private JsonNode fetchTaskOutput(ApiClient apiClient) {
     JsonNode explanation;
     try {
@@ -130,6 +130,7 @@ public final class OutputCommand implements Callable<Integer> {
 
   private void print(PrintWriter out, JsonNode output) {
     List<JsonNode> tasks = output.path("tasks").valueStream().toList();
+    // "off" has the reason if saving output is turned off.
     if (tasks.isEmpty()) {
       out.println(id + ": " + output.path("off").asText("no output of a failed task is kept"));
     }

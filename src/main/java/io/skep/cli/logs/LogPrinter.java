@@ -7,7 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Prints log lines, each prefixed with its slot name so that no container can pose as another. */
+/** Prints log lines, each after its slot name ({@code web.1}) so that none can pose as another. */
 final class LogPrinter {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'").withZone(ZoneOffset.UTC);

@@ -55,6 +55,7 @@ public final class RootShell implements AutoCloseable {
   public RootShell(SshAddress address, Map<String, String> environment) throws IOException {
     this.address = address;
     this.tempDir = Files.createTempDirectory("skep");
+    // "c" is for ssh's control socket.
     this.ssh = new SshProcesses(address, environment, tempDir.resolve("c"), CONNECT_TIMEOUT);
     this.listener =
         Relay.listen(
@@ -63,7 +64,7 @@ public final class RootShell implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
-  /** Returns the local socket that is proxied to the remote daemon. */
+  /** Returns the local socket that is proxied to the remote Skep daemon. */
   public Path socket() {
     return tempDir.resolve("s");
   }
@@ -72,7 +73,7 @@ public final class RootShell implements AutoCloseable {
     return user;
   }
 
-  /** Returns the host's own address of the SSH connection; empty if it is unknown. */
+  /** Returns the remote host's address from {@code $SSH_CONNECTION}; empty if it is unknown. */
   public String serverAddress() {
     return serverAddress;
   }

@@ -68,6 +68,7 @@ public final class VolumeAdvice {
                   usable.size(), replicas, mount.source(), usable.getFirst().mode().sharing()));
     }
     return usable.stream()
+        // The CSI driver keeps failing to create the volume.
         .filter(volume -> volume.info() == null && volume.faultOn(null).isPresent())
         .findFirst()
         .flatMap(

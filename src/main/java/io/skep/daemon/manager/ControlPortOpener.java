@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class ControlPortOpener {
   private ControlPortOpener() {}
 
-  /** Opens the port, or throws {@link StartupException} if it is in use. */
   static ControlServer open(
       ActorSystem<?> actors,
       NodeContext context,

@@ -27,7 +27,7 @@ final class EncryptedDuplex implements Duplex {
    * Blocks until the other end has started its stream.
    *
    * @param isOwner whether this end closes the socket immediately in {@link #close}; the other end
-   *     first waits until its output has been read
+   *     first waits until its output has been read. Must differ between the two ends.
    */
   EncryptedDuplex(KeyedSocket keyed, boolean isOwner) throws IOException {
     this.socket = keyed.socket();

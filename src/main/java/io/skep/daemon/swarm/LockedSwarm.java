@@ -17,7 +17,6 @@ record LockedSwarm(SwarmState state, Path directory) {
         Optional.empty(), state.advertiseAddress(), LocalNodeStatus.LOCKED_ERROR, List.of());
   }
 
-  /** Throws an {@link ApiException} with Docker's message if the key is wrong. */
   NodeKeys unlock(UnlockKey key) {
     try {
       return NodeKeys.unlock(directory, key);

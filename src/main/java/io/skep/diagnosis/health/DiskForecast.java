@@ -8,10 +8,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Forecasts when the event log will fill a manager's disk.
- *
- * @param logBytes the size of the log; empty if it is in Cassandra
- * @param freeBytes the free bytes in the data directory
+ * Forecasts when the event log will fill a manager's disk, from the log's size (empty if it is in
+ * Cassandra) and the free bytes in the data directory.
  */
 public record DiskForecast(
     LogGrowth growth, OptionalLong logBytes, long freeBytes, RetentionSettings retention) {
@@ -42,7 +40,7 @@ public record DiskForecast(
     return bytesUntilOverdue >= 0 && bytesUntilOverdue < freeBytes;
   }
 
-  /** Returns the time until the disk is full at this rate; empty if it never is. */
+  /** Returns the time until the disk is full at the current growth; empty if it never is. */
   public Optional<Duration> timeUntilFull() {
     return logBytes.isEmpty() || growth.bytesPerSecond() == 0 || sizeLimit().isPresent()
         ? Optional.empty()

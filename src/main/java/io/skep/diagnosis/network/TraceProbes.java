@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The last step of a trace: probes between a node and the other nodes, given by name. */
+/** The last step of tracing a container's connection: probes from a node to others, by name. */
 record TraceProbes(Peer node, Set<String> others, CompletableFuture<NetworkCheck.Result> result) {
 
-  /** Starts the probes, unless there are no other nodes. */
   static TraceProbes start(NetworkCheck check, Peer node, Set<String> others) {
     return new TraceProbes(
         node,
@@ -19,7 +18,6 @@ record TraceProbes(Peer node, Set<String> others, CompletableFuture<NetworkCheck
             : check.checkNode(new NodeId(node.id())).toCompletableFuture());
   }
 
-  /** Waits for the result, and adds it to a trace. */
   void addTo(Trace trace) {
     List<NetworkFault> faults =
         result.join().faults().stream()

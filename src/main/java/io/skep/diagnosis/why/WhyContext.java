@@ -26,10 +26,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data from which one client's {@code skep why} request is answered.
+ * The data from which one client's {@code skep why} request is answered. A view is a snapshot of
+ * the swarm's state; a cause chain is an event followed by the events that led to it.
  *
- * @param viewBefore returns the unfiltered view before the event at an index
- * @param visibility what the client is allowed to see
+ * @param viewBefore returns the unfiltered view before the event at a log index
+ * @param masking whether likely credentials are hidden
  */
 public record WhyContext(
     SwarmView view,
@@ -58,12 +59,10 @@ public record WhyContext(
         : visibility.visibleEvents(chain);
   }
 
-  /** Returns a service that exists and that the client may read. */
   Optional<Service> service(ServiceId id) {
     return view.service(id).map(Versioned::value).filter(it -> canRead(it.spec()));
   }
 
-  /** Returns a node that exists and that the client may read. */
   Optional<Node> node(@Nullable NodeId id) {
     return Optional.ofNullable(id)
         .flatMap(view::node)

@@ -2,9 +2,8 @@ package io.skep.entity.cluster;
 
 import io.skep.model.Rejection;
 
-/** Reasons why a command to the cluster object is refused. */
+/** Reasons why a command to the cluster object (the swarm's own settings) is refused. */
 public sealed interface ClusterRejection extends Rejection {
-  /** This node is not part of a swarm. */
   record NoSwarm() implements ClusterRejection {
     @Override
     public Code code() {
@@ -31,7 +30,7 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** There is no limited join token with this id. */
+  /** There is no join pass (a join token with limits, such as an expiry) with this id. */
   record NoSuchJoinPass(String id) implements ClusterRejection {
     @Override
     public Code code() {
@@ -44,7 +43,7 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** The limited join token cannot be issued with these values. */
+  /** The join pass cannot be issued with these values. */
   record BadJoinPass(String message) implements ClusterRejection {
     @Override
     public Code code() {

@@ -12,7 +12,10 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a config: the {@link PayloadRules} shared with secrets, with config events. */
+/**
+ * Turns commands for a Docker config into events, and events into its state. It uses the rules that
+ * it shares with secrets; a {@link SealedPayload} is the state of either, with encrypted data.
+ */
 public record ConfigDecider(String id)
     implements Decider<PayloadCommand, ConfigEvent, SealedPayload> {
   private PayloadRules<ConfigEvent> rules() {

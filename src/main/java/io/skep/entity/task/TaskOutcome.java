@@ -18,9 +18,9 @@ public enum TaskOutcome {
   REJECTED,
   /** Its node no longer meets its constraints, or its cluster volume is being drained. */
   EVICTED,
-  /** Its container was stopped from outside: by hand, or together with its engine or host. */
+  /** Its container was stopped from outside: by hand, or with the Docker Engine or the host. */
   INTERRUPTED,
-  /** The leader took it, before it started, from a node with a problem such as a full disk. */
+  /** The leader ended it before it started, because its node has a problem such as a full disk. */
   WITHDRAWN,
   /** The leader ended it because its cluster volume was removed or is needed elsewhere. */
   VOLUME_LOST,
@@ -31,6 +31,7 @@ public enum TaskOutcome {
 
   public static TaskOutcome of(TaskStatus status) {
     String message = status.message();
+    // The task was cut short from outside.
     boolean interrupted = TaskStatus.INTERRUPTED.equals(message);
     boolean evicted =
         TaskStatus.EVICTED.equals(message) || TaskStatus.VOLUME_DRAINED.equals(message);

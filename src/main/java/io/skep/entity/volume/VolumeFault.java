@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CSI driver call for a cluster volume that keeps failing and is being retried.
- *
- * @param node null for the creation and the deletion
- * @param errors the latest distinct errors, the newest last
+ * A CSI driver call for a cluster volume that keeps failing and is being retried, with its latest
+ * distinct errors, the newest last. The node is null for the volume's creation and deletion.
  */
 public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> errors) {
   private static final int MAX_ERRORS = 8;
@@ -22,7 +20,6 @@ public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> e
     errors = List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERRORS), errors.size()));
   }
 
-  /** Returns the newest error. */
   public String error() {
     return errors.getLast();
   }

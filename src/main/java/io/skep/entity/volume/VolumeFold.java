@@ -14,18 +14,21 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Computes the next state of an existing cluster {@link Volume} from one event. */
+/**
+ * Computes the next state of an existing cluster (CSI) {@link Volume} from one event. An attachment
+ * is the volume's presence on one node; a grant allows one task there to use it.
+ */
 final class VolumeFold {
   private final Volume before;
   private final Instant now;
   private final List<Attachment> attachments;
-  private final List<Keeper> keepers;
-  private final List<VolumeFault> faults;
+  private final List<Keeper> keepers; // Slots that picked it from a group, and get it again.
+  private final List<VolumeFault> faults; // The driver calls that are failing.
   private VolumeSpec spec;
   private @Nullable VolumeInfo info;
-  private boolean detaches;
+  private boolean detaches; // Whether the driver can cut off a node's access.
   private Stage stage;
-  private boolean suspended;
+  private boolean suspended; // No driver calls, as the swarm was restored from a backup.
   private long epochs;
 
   private VolumeFold(Volume before, Instant now) {
@@ -88,7 +91,7 @@ final class VolumeFold {
                       false));
       case VolumeEvent.VolumeMounted it ->
           updateAttachment(it.node(), current -> current.withPhase(Phase.MOUNTED, now));
-      case VolumeEvent.VolumeReturned it ->
+      case VolumeEvent.VolumeReturned it -> // These tasks are done with it; others are not.
           updateAttachment(
               it.node(),
               current ->
@@ -97,8 +100,8 @@ final class VolumeFold {
                           .filter(grant -> !it.tasks().contains(grant.task()))
                           .toList()));
       case VolumeEvent.VolumeVacated it ->
-          // Skips the unmount in ATTACHING, because a node mounts only what is known to be
-          // attached.
+          // No task on the node needs the volume any more. Skips the unmount in ATTACHING, because
+          // a node mounts only what is known to be attached.
           updateAttachment(
               it.node(),
               current ->
@@ -109,7 +112,7 @@ final class VolumeFold {
           updateAttachment(
               it.node(),
               current -> current.mayHaveAccess() ? current.withPhase(Phase.DETACHING, now) : null);
-      case VolumeEvent.VolumeReleased it ->
+      case VolumeEvent.VolumeReleased it -> // Taken from a node that did not confirm the unmount.
           updateAttachment(
               it.node(),
               current ->
@@ -118,6 +121,7 @@ final class VolumeFold {
                       : current.phase() == Phase.DETACHING
                           ? null
                           : current.withPhase(Phase.LEFT_OVER, now));
+      // FENCING is such a forced detach; in LEFT_OVER, the node still has to remove a stale mount.
       case VolumeEvent.VolumeDetached it ->
           updateAttachment(
               it.node(),
@@ -128,9 +132,10 @@ final class VolumeFold {
       case VolumeEvent.VolumeNodeGone it -> updateAttachment(it.node(), _ -> null);
       case VolumeEvent.VolumeFailed it -> recordFault(it);
       case VolumeEvent.VolumeSuspended _ -> suspend();
+      // Lost events may have attached it to these nodes.
       case VolumeEvent.VolumeDoubted it -> presumeAttached(it.suspects());
       case VolumeEvent.VolumeDeleting _ -> stage = Stage.DELETING;
-      case VolumeEvent.VolumeForgotten _ -> stage = Stage.FORGOTTEN;
+      case VolumeEvent.VolumeForgotten _ -> stage = Stage.FORGOTTEN; // Removed by force.
       case VolumeEvent.VolumeRemoved _ -> stage = Stage.REMOVED;
     }
   }
@@ -148,6 +153,7 @@ final class VolumeFold {
                 : each);
     Keeper keeper = granted.keeper();
     if (keeper != null) {
+      // True if the access mode allows only one writer, and this task writes.
       boolean exclusive = granted.grant().writes() && !spec.mode().allows(true, true);
       keepers.removeIf(other -> exclusive || other.sameSlot(keeper));
       keepers.add(keeper);

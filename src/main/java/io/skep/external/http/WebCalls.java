@@ -35,11 +35,7 @@ public final class WebCalls {
         .sslContext(HostTrust.shared().context());
   }
 
-  /**
-   * Sends a request with a single-use client, and reads a response of up to 1 MiB.
-   *
-   * @throws InterruptedIOException if the thread is interrupted; its interrupt flag stays set
-   */
+  /** Like {@link #send}, with a single-use client. An interrupt leaves the thread's flag set. */
   public static HttpResponse<byte[]> sendOnce(
       HttpClient.Builder builder, HttpRequest request, Duration timeout) throws IOException {
     HttpClient client = builder.build();

@@ -23,12 +23,11 @@ import java.util.regex.Pattern;
  * @param requireSync whether to refuse a cluster that acknowledges writes before they are on disk
  * @param credentialsFile the file with user name and password; if empty, they come from the
  *     environment
- * @param tls the TLS settings; empty if TLS is off
- * @param requestTimeout the time limit for a request to Cassandra
+ * @param tls empty if TLS is off
  * @param pollInterval the interval at which followers check for new events
  * @param holdTimeout how long writes are held while Cassandra does not respond, before they are
  *     refused
- * @param maxQueuedBytes the maximum size of all waiting writes, in bytes
+ * @param maxQueuedBytes the maximum size of all waiting writes
  */
 public record CassandraConfig(
     List<String> contactPoints,
@@ -43,13 +42,11 @@ public record CassandraConfig(
     Duration pollInterval,
     Duration holdTimeout,
     long maxQueuedBytes) {
-  /** The plugin id of the journal. */
   public static final String JOURNAL = "skep.cassandra-journal";
 
   /** The path of pekko-persistence-cassandra's settings for this journal. */
   static final String PLUGIN = "skep.cassandra-plugin";
 
-  /** The plugin id of the snapshot store. */
   public static final String SNAPSHOTS = PLUGIN + ".snapshot";
 
   private static final int LONG_TIMEOUT_FACTOR = 15;
@@ -74,7 +71,6 @@ public record CassandraConfig(
     requirePositive("waiting-bytes", maxQueuedBytes);
   }
 
-  /** Reads the settings from {@code skep.cassandra} in the complete configuration. */
   public static CassandraConfig of(Config root) {
     var section = root.getConfig("skep.cassandra");
     try {
@@ -97,10 +93,7 @@ public record CassandraConfig(
     }
   }
 
-  /**
-   * Adds the settings that an actor system needs for this journal to a complete configuration: the
-   * ids of the journal and snapshot store plugins, and the settings of pekko-persistence-cassandra.
-   */
+  /** Adds the settings of the journal's Pekko plugins to a complete configuration. */
   public static Config withPluginSettings(Config root) {
     var keyspace = of(root).keyspace();
     Map<String, Object> settings = new HashMap<>();

@@ -13,11 +13,9 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user name and password for Cassandra. They are read again for each connection, so that a
- * changed password needs no restart.
- *
- * <p>They come from a file with the lines {@code username = ...} and {@code password = ...}, or
- * from the environment. They are never stored, and no message contains them.
+ * The user name and password for Cassandra, from a file with the lines {@code username = ...} and
+ * {@code password = ...}, or from the environment. They are read again for each connection, so that
+ * a changed password needs no restart. They are never stored, and no message contains them.
  */
 final class CassandraCredentials extends PlainTextAuthProviderBase {
   static final String USERNAME_VARIABLE = "SKEP_CASSANDRA_USERNAME";

@@ -34,10 +34,8 @@ final class DiskReserve {
   private int fileCount;
 
   /**
-   * Counts the ballast files that an earlier process has left.
-   *
-   * @param minFreeBytes the space that must stay free besides the reserve; also the size of the
-   *     reserve, up to 64 MiB
+   * Counts the ballast files that an earlier process has left. {@code minFreeBytes} must stay free
+   * besides the reserve, and is also the size of the reserve, up to 64 MiB.
    */
   DiskReserve(Path dir, DiskSpace disk, long minFreeBytes) {
     this.dir = dir;
@@ -74,10 +72,8 @@ final class DiskReserve {
   }
 
   /**
-   * Deletes ballast files until {@code bytes} can be written. Stops after one file if another
-   * process immediately takes the freed space.
-   *
-   * @return whether there is enough space
+   * Deletes ballast files until {@code bytes} can be written, and returns whether they can. Stops
+   * after one file if another process immediately takes the freed space.
    */
   synchronized boolean releaseFor(long bytes) {
     long missingBytes = bytes - disk.probeWritableBytes(bytes);

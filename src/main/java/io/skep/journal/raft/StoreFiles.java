@@ -75,7 +75,7 @@ final class StoreFiles implements AutoCloseable {
     deleteUnpackedLibrary();
   }
 
-  /** RocksDB deletes its temporary copy only in a shutdown hook, which the daemon never runs. */
+  /** RocksDB deletes its temporary copy only in a shutdown hook, which Skep never runs. */
   private static void deleteUnpackedLibrary() {
     try (Stream<String> mapped =
         Files.lines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)) {
@@ -98,8 +98,7 @@ final class StoreFiles implements AutoCloseable {
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
             .setAtomicFlush(true)
-            // On a full disk, preallocating the manifest would take the space freed for the Raft
-            // log.
+            // On a full disk, preallocating the manifest would take the space freed for Raft.
             .setAllowFAllocate(false)
             .setDbWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxBackgroundJobs(2)
@@ -143,7 +142,7 @@ final class StoreFiles implements AutoCloseable {
     return families;
   }
 
-  /** Holds the {@link StoreState}. */
+  /** Holds the store's own state, as a {@link StoreState}. */
   ColumnFamilyHandle meta() {
     return families.get(0);
   }
@@ -153,7 +152,7 @@ final class StoreFiles implements AutoCloseable {
     return families.get(1);
   }
 
-  /** Maps the persistence id to the {@link EntityHead}. */
+  /** Maps the persistence id of an event-sourced entity to its latest sequence numbers. */
   ColumnFamilyHandle entities() {
     return families.get(2);
   }
@@ -173,7 +172,6 @@ final class StoreFiles implements AutoCloseable {
     return property(events(), "rocksdb.cur-size-all-mem-tables");
   }
 
-  /** The size of the live SST files. */
   long bytes() {
     long sum = 0;
     for (var family : families) {

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/** A source of the managers' control addresses. Methods block for a few seconds at most. */
+/** A source of the addresses at which nodes reach managers. Methods block a few seconds at most. */
 @FunctionalInterface
 public interface Discovery {
   String SCHEME = "discovery://";
@@ -22,10 +22,8 @@ public interface Discovery {
   default void announce(List<String> managers) throws IOException {}
 
   /**
-   * Stores the addresses unless the source lists only other managers, because a swarm that was
+   * Stores the addresses, but throws if the source lists only other managers: a swarm that was
    * restored with another swarm's settings must not overwrite that swarm's entry.
-   *
-   * @throws IOException if the source lists only other managers; the message names them
    */
   default void announceUnlessTaken(List<String> managers) throws IOException {
     if (!isWritable()) {
@@ -41,7 +39,6 @@ public interface Discovery {
     announce(managers);
   }
 
-  /** Whether {@link #announce} stores anything. */
   default boolean isWritable() {
     return false;
   }

@@ -19,7 +19,6 @@ public final class PlainText {
     return escaped(text, true);
   }
 
-  /** Returns the text escaped and in double quotes. */
   public static String quoted(String text) {
     return '"' + line(text.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An image on a node's engine. Names are in Docker's familiar (short) form.
+ * An image in a node's Docker Engine. Names are in Docker's familiar (short) form.
  *
  * @param id with its algorithm, as in {@code sha256:...}
  * @param tags each as {@code repository:tag}
@@ -18,7 +18,7 @@ public record LocalImage(String id, List<String> tags, List<String> digests, Str
     digests = digests.stream().distinct().sorted().toList();
   }
 
-  /** Whether all its tags are those that Skep adds to retain a {@link PinnedImage}. */
+  /** Whether it has only tags that Skep adds to retain an image that a service pins by ID. */
   public boolean isOnlyPinned() {
     return !tags.isEmpty() && tags.stream().allMatch(PinnedImage::isTag);
   }

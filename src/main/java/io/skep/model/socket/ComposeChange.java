@@ -53,8 +53,7 @@ public enum ComposeChange {
 
   /**
    * Returns the refusal for a host that still has the Compose containers that the stack replaced.
-   *
-   * @param engine the address of the engine's own socket, where Compose sees only those containers
+   * {@code engine} is the Docker Engine's own socket, where Compose sees only those containers.
    */
   public String refusalMessage(String stack, String engine) {
     return "%s. To remove only the old containers, run 'docker -H %s compose down' on their host, without --volumes"

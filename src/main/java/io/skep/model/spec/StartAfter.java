@@ -15,7 +15,6 @@ public final class StartAfter {
 
   private StartAfter() {}
 
-  /** Returns the names of the services to wait for. */
   public static List<String> of(ServiceSpec spec) {
     return spec.label(LABEL).stream()
         .flatMap(value -> Stream.of(value.split(",", MAX_SERVICES)))

@@ -29,7 +29,10 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import org.jspecify.annotations.Nullable;
 
-/** Simulates a deployment's command on a copy of the view, with the real rules and deciders. */
+/**
+ * Simulates one command of a stack deployment on a copy of the swarm's state (the view). It uses
+ * the real admission rules, and the real deciders, which turn a command into events.
+ */
 public final class OrderSimulator {
   private OrderSimulator() {}
 
@@ -75,7 +78,7 @@ public final class OrderSimulator {
                 .decide(stored == null ? null : stored.value(), to.command()),
             meta);
       }
-      case DeploymentOrder.ToPayload(var object, var command) -> {
+      case DeploymentOrder.ToPayload(var object, var command) -> { // A secret or a config.
         SealedPayload stored = SharedObjectSteps.payload(view, object).orElse(null);
         yield object.kind() == EntityKind.SECRET
             ? applyDecision(

@@ -51,8 +51,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Evaluates a deployment in progress against one view of the swarm: which command each service
- * needs, which other services it must wait for, and whether it is ready.
+ * Evaluates a stack deployment in progress against one view (snapshot) of the swarm: which command
+ * each service's step needs, which other services it must wait for, and whether it is ready.
  *
  * @param source the deployment's ID, and whether it is rolling back
  * @param changes the deployment's changes, or their inverse if it has failed
@@ -119,7 +119,10 @@ public record Rollout(
     return view.shared().deployments().applied(source, step.id());
   }
 
-  /** Returns the step's command; empty if it was already applied, or nothing has to change. */
+  /**
+   * Returns the step's command; empty if it was already applied, or nothing has to change. A
+   * Compose service that had already exited stays idle, so that it does not run a second time.
+   */
   Optional<ServiceCommand> command(ServiceStep step) {
     if (isApplied(step) || isFinished(step.name())) {
       return Optional.empty();
@@ -160,7 +163,8 @@ public record Rollout(
 
   private Optional<ServiceCommand> revert(ServiceStep step, Service current) {
     Version to = Reversal.target(step, current);
-    // An undo chose its login when it was planned; a rollback after a failure chooses it here.
+    // REVERT restores an earlier spec. 'skep undo' chose the credentials in its plan; a rollback
+    // after a failure chooses them here.
     Sealed login =
         source.rollback() && RollbackLogin.keepsCurrent(view, step.id(), to.spec())
             ? current.registryAuth()

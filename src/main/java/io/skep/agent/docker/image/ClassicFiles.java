@@ -78,7 +78,7 @@ final class ClassicFiles implements Source {
             ImageDocuments.JSON.readerFor(JsonNode.class).readValues(in)) {
       while (entries.hasNextValue()) {
         JsonNode entry = entries.nextValue();
-        if (entry.path("type").asInt() == 2) {
+        if (entry.path("type").asInt() == 2) { // SegmentType in tar-split: raw bytes.
           visitor.visit(
               entry.hasNonNull("payload") ? entry.get("payload").binaryValue() : new byte[0],
               "",

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends probes through copies of a host's firewalls in a {@link ProbeHost}: first through all, then
- * the lost probes through each alone, and last through all with the suggested allow rules added.
+ * Sends probes through copies of a host's firewalls in a {@link ProbeHost}, a simulation of the
+ * host in network namespaces: first through all, then the lost probes through each alone, and last
+ * through all with the suggested allow rules added.
  */
 final class FirewallCheck {
   /** New devices may drop the first SYN, and TCP retransmits it only after a second. */
@@ -48,7 +49,7 @@ final class FirewallCheck {
       }
       Set<FirewallProbe> passed = host.passing(probes, PROBE_TIMEOUT);
       List<FirewallProbe> blocked = FirewallProbePlan.blocked(probes, passed);
-      List<String> restricted =
+      List<String> restricted = // Published ports that are closed to some clients on purpose.
           probes.stream()
               .filter(probe -> !passed.contains(probe) && !blocked.contains(probe))
               .filter(probe -> FirewallProbePlan.isInternetClient(probe.from()))

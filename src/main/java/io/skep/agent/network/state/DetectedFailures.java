@@ -19,7 +19,7 @@ public record DetectedFailures(Set<String> tasks, Set<String> nodes) {
     nodes = Set.copyOf(nodes);
   }
 
-  /** Returns the state as a leader would send it: these tasks not ready, and these nodes silent. */
+  /** Returns the state with these tasks marked as not ready, and these nodes as unresponsive. */
   public NetworkState applyTo(NetworkState state) {
     if (equals(NONE)) {
       return state;

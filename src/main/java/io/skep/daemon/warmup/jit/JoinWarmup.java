@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warms up the JVM of a daemon that is in no swarm yet, by letting a temporary node join a fake
- * manager. Otherwise, most of a real join's time would be spent on running cold code.
+ * Warms up the JVM of a Skep daemon that is in no swarm yet, by letting a temporary node join a
+ * fake manager. Otherwise, most of a real join's time would be spent on running cold code.
  */
 public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
@@ -46,7 +46,7 @@ public final class JoinWarmup implements AutoCloseable {
   }
 
   /**
-   * Runs in the background for a few seconds. It only reads from the engine and the kernel.
+   * Runs in the background for a few seconds. It only reads from the Docker Engine and the kernel.
    *
    * @param isOutsideSwarm false once the daemon enters a swarm, which then needs the CPU
    */

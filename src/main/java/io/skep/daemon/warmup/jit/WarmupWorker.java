@@ -32,10 +32,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A temporary node that joins a {@link WarmupManager} to warm up the JVM. Its containers are in
- * memory, so it changes nothing on the host.
- *
- * @param engine used only for the ping and {@code docker info}
+ * A temporary node that joins a fake manager to warm up the JVM. Its containers are in memory, so
+ * it changes nothing on the host. It uses the Docker Engine only for ping and {@code docker info}.
  */
 record WarmupWorker(ActorSystem<?> system, Settings settings, EngineProxy engine) {
   /** Starts the node, sends it the requests of {@code docker swarm join}, and stops it. */
@@ -62,7 +60,7 @@ record WarmupWorker(ActorSystem<?> system, Settings settings, EngineProxy engine
                 RequestLog.MAX_SPOOL_BYTES);
         ApiServer _ = serve(options, host, requestLog)) {
       // A worker does not listen on this port, but its other ports, such as gossip, derive from it.
-      // The default would clash with the real node, and a constant with other daemons on this host.
+      // The default would clash with the real node, and a constant with other Skep daemons here.
       long port = 1 + ProcessHandle.current().pid() % 2_000;
       String body =
           """

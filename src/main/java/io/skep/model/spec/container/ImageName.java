@@ -30,7 +30,6 @@ public final class ImageName {
     return name.replaceFirst("@.*", "");
   }
 
-  /** Whether the name has a tag or a digest. */
   public static boolean isTagged(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;
   }

@@ -3,9 +3,7 @@ package io.skep.model.spec.node;
 import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The CA that a node trusts: the root as PEM, subject and public key of the issuer as base64 DER.
- */
+/** The CA that a node trusts: its root as PEM; the issuer's subject and key as base64 DER. */
 @DockerJson
 public record TlsInfo(
     @Nullable String trustRoot,

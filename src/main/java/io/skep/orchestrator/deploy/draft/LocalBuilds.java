@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The images that nodes have locally under the name of one service's image.
+ * The images that nodes have locally under the name of one service's image. A worker's image is
+ * never sent to a node that does not already have it, because a worker must not be able to choose
+ * what the other nodes run.
  *
- * <p>A worker's image is never sent to a node that does not already have it, because a worker must
- * not be able to choose what the other nodes run.
- *
+ * @param facts what the nodes have reported about their images
  * @param eligible the nodes on which the service may run, and that are not drained
  */
 record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligible) {
@@ -87,7 +87,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         .toList();
   }
 
-  /** Whether another manager has an image of this name that was never deployed. */
+  /** Whether another manager has an image of this name that was never deployed (and so kept). */
   boolean hasCompetingBuild(Build build) {
     return buildsOn(managers())
         .map(Build::image)
