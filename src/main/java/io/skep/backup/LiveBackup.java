@@ -22,12 +22,7 @@ import java.util.List;
 public record LiveBackup(
     StoredSwarm stored, Config config, LiveView live, SwarmJournal journal, OutputStore output) {
 
-  /**
-   * A finished backup, readable only through its stream because the file is already deleted.
-   *
-   * @param last the index of the backup's last event
-   * @param bytes the content; the caller must close it
-   */
+  /** A finished backup. Its file is already deleted; the caller must close the stream. */
   public record Result(long last, InputStream bytes) {}
 
   /**
@@ -45,7 +40,7 @@ public record LiveBackup(
     Path workDir = Files.createDirectories(JournalLocation.workDir(stored.folder()));
     try (EventSource events = stored.events(config, workDir.resolve("source"))) {
       LogStart start = events.start();
-      if (start.index() > view.horizon().archived()) {
+      if (start.index() > view.horizon().archived()) { // the last archived event
         throw new IOException("history has moved to the archive meanwhile");
       }
       Path file = workDir.resolve("backup");

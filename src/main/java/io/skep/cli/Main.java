@@ -118,7 +118,7 @@ public final class Main {
     Main main = new Main();
     CommandLine skep = new CommandLine(main);
     for (CommandList.Entry command : commands) {
-      if (command.type() != null) {
+      if (command.type() != null) { // null if another program runs the command
         skep.addSubcommand(command.name(), command.type());
       }
     }

@@ -7,11 +7,8 @@ import io.skep.model.Meta;
 @FunctionalInterface
 public interface RefusalLog {
   /**
-   * Records a command that was refused and changed nothing. Must not block.
-   *
-   * @param kind the kind of object: swarm, node, service, task
-   * @param id its id, or the name that the client used if there is no such object
-   * @param reason the message that the client received
+   * Records a refused command, which changed nothing, with the message that the client received. If
+   * there is no such object, {@code id} is the name that the client used. Must not block.
    */
   void refused(Meta meta, EntityKind kind, String id, String reason);
 }

@@ -17,7 +17,6 @@ final class UnlockKeyPrompt {
     return on(err, "unlock key");
   }
 
-  /** Returns the same prompt for the key called {@code name}. */
   static Supplier<String> on(PrintWriter err, String name) {
     return () -> {
       err.print("Enter " + name + ": ");

@@ -5,15 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The first event of a leader's term. From then on, entries of earlier terms are refused.
- *
- * <p>A leader may act only after its own view has applied this event.
- *
- * @param term the Raft term
- * @param node the name of the leader
+ * The first event of a Raft term, with the leader's name. From then on, entries of earlier terms
+ * are refused. A leader may act only after applying this event to its in-memory state.
  */
 public record TermOpened(long term, String node) {
-  /** The persistence id of these events. */
   public static final String PERSISTENCE_ID = "skep|term";
 
   /** Stored with these events. The journal writes them itself and does not encrypt them. */

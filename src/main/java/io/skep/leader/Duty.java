@@ -11,22 +11,16 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * One control loop of the leader, which runs as an actor for one Raft term.
  *
  * @param name the name shown by {@code skep health}
- * @param behavior creates the actor's behavior at each start and restart
- * @param connection called once per term, before the leader accepts commands, with an actor
- *     reference that survives restarts
- * @param <M> the actor's message type
+ * @param behavior creates the actor's behavior at each start and restart, given its health report
+ * @param connection returns the hooks that connect the actor to other components. Called once per
+ *     term, before the leader accepts commands, with an actor reference that survives restarts.
  */
 public record Duty<M>(
     String name,
     Function<DutyReport, Behavior<M>> behavior,
     Function<ActorRef<M>, Connection> connection) {
 
-  /**
-   * Hooks that connect the duty's actor to other components, and disconnect it.
-   *
-   * @param open runs once the leader accepts commands
-   * @param close runs when the term ends
-   */
+  /** {@code open} runs once the leader accepts commands, {@code close} when the term ends. */
   public record Connection(Runnable open, Runnable close) {}
 
   /** Returns a duty whose actor no other component refers to. */

@@ -56,7 +56,6 @@ public final class LeaderCommands implements Commands {
     }
   }
 
-  /** Whether this node is the leader and its entities accept commands. */
   public boolean hasLeader() {
     return target != null;
   }

@@ -1,6 +1,6 @@
 package io.skep.membership;
 
-/** Whether a node is alive, as seen by the gossip. */
+/** Whether a node is alive, according to the gossip protocol among the nodes. */
 public enum Liveness {
   /** The node answers heartbeats. */
   REACHABLE,

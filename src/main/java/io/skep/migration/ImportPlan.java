@@ -22,7 +22,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Plans the import of a Docker Swarm into Skep. Objects whose names exist there stay unchanged.
+ * Plans the import of a Docker Swarm into Skep: host by host while the old swarm runs, or as a
+ * whole once it has stopped. Objects whose names exist in Skep stay unchanged.
  *
  * @param suppliedSecrets the names of the secrets whose content the user has supplied
  */
@@ -36,7 +37,7 @@ public record ImportPlan(
     return services().dataToLocate().distinct().toList();
   }
 
-  /** Returns the steps in dependency order. */
+  /** Returns the steps in dependency order, given where {@link #dataToLocate} was found. */
   public List<ImportStep> steps(FoundData found) {
     return Stream.of(
             source.nodes().stream().map(this::nodeStep),

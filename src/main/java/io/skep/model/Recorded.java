@@ -1,4 +1,4 @@
 package io.skep.model;
 
-/** An event with its metadata, as it is stored. */
+/** An event as it is stored, with its metadata: the time, who caused it, and why. */
 public record Recorded<E>(Meta meta, E event) {}

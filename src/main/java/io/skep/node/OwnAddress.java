@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this node's addresses still belong to its host, and finds replacements for lost ones.
- * Their {@link AddressSource sources} are stored in a separate file, because earlier releases
- * reject unknown fields in the file of {@link SwarmState}. Thread-safe.
+ * How each was chosen (its {@link AddressSource}) is stored in a separate file, because earlier
+ * releases reject unknown fields in the file of {@link SwarmState}. Thread-safe.
  */
 public final class OwnAddress {
   private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
@@ -54,7 +54,6 @@ public final class OwnAddress {
     }
   }
 
-  /** Reads what is stored in the directory of a swarm. */
   public OwnAddress(Path swarm) {
     this.folder = swarm;
     this.stored = read(swarm);
@@ -169,10 +168,8 @@ public final class OwnAddress {
   }
 
   /**
-   * Returns the state with each missing address replaced, if a replacement is available.
-   *
-   * @param missingFor how long the addresses have been missing
-   * @param routed the local address from which the host currently reaches its swarm
+   * Returns the state with each missing address replaced, if a replacement is available. {@code
+   * routed} returns the local address from which the host currently reaches its swarm.
    */
   public SwarmState withReplacements(
       SwarmState state, Duration missingFor, Supplier<Optional<InetAddress>> routed)

@@ -58,7 +58,7 @@ final class HistoryLength {
     if (policy.attemptLimit() > 0) {
       return unlimitedIfNegative(policy.attemptLimit() + 1);
     }
-    // Keeps one ended task, which alone distinguishes a periodic service from a crash loop.
+    // Keeps one ended task, to tell a periodic service (long restart delay) from a crash loop.
     boolean isPeriodic = policy.isPeriodic() && !service.spec().runsToCompletion();
     return Math.max(requestedLength(cluster), isPeriodic ? 2 : 0);
   }

@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans a rolling update incrementally. A slot is <i>idle</i> while a plan for it alone has no
- * commands. Plans then see only its {@link UpdateLoad} counters, until one of its tasks changes, a
- * time that it waits for arrives, or its turn in the update is near.
+ * Plans a rolling update incrementally. A slot (replica) is <i>idle</i> while a plan for it alone
+ * has no commands. Plans then see only its {@link UpdateLoad}, the counters that limit parallelism,
+ * until one of its tasks changes, a time that it waits for arrives, or its turn is near.
  */
 final class IncrementalUpdatePlanner implements IncrementalPlanner {
   private final ServiceId service;
@@ -40,7 +40,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
 
   private record IdleSlot(Slot slot, UpdateLoad load, boolean running, Instant wakeAt) {}
 
-  /** {@code slots} are those that the last full plan passed to the update. */
+  /** Starts with the slots that the last plan over all slots gave to the rolling update. */
   IncrementalUpdatePlanner(ServiceId service, boolean global, List<SlotTasks> slots) {
     this.service = service;
     this.global = global;

@@ -27,7 +27,6 @@ public interface DispatcherMessage {
       needPayloads = List.copyOf(needPayloads);
     }
 
-    /** Creates a registration of a node that has lost no secrets or configs. */
     public Register(NodeId node, NodeDescription description, ActorRef<AgentMessage> agent) {
       this(node, description, List.of(), agent);
     }
@@ -61,7 +60,6 @@ public interface DispatcherMessage {
       conditions = List.copyOf(conditions);
     }
 
-    /** A heartbeat of a healthy node, without the time. */
     public Heartbeat(NodeId node, ActorRef<AgentMessage> agent) {
       this(node, agent, null, List.of());
     }
@@ -78,10 +76,8 @@ public interface DispatcherMessage {
   }
 
   /**
-   * The node has applied this version of the network state to its kernel.
-   *
-   * @param version the version of a {@link NetworkUpdate}
-   * @param repairs describes the settings that another program had changed and the agent restored
+   * The node has applied this version of {@link NetworkUpdate} to its kernel. {@code repairs}
+   * describes the settings that another program had changed and the agent restored.
    */
   record NetworksApplied(
       NodeId node, long version, List<String> repairs, ActorRef<AgentMessage> agent)
@@ -104,8 +100,6 @@ public interface DispatcherMessage {
   /** The node has left the swarm, and runs no tasks any more. */
   record Leave(NodeId node) implements DispatcherMessage {}
 
-  /**
-   * The node's daemon stops and will come back; its tasks keep running and must not be replaced.
-   */
+  /** The Skep daemon stops and will return; its tasks keep running and must not be replaced. */
   record Stopping(NodeId node) implements DispatcherMessage {}
 }

@@ -34,12 +34,7 @@ public record HostReport(
     oldNetworks = List.copyOf(oldNetworks);
   }
 
-  /**
-   * Traffic that a firewall blocks.
-   *
-   * @param problem describes the traffic and the firewall
-   * @param command the shell command that allows the traffic; empty if none is known
-   */
+  /** Traffic that a firewall blocks, and a shell command that allows it (empty if unknown). */
   public record Blocked(String problem, String command) {}
 
   /** A port that a firewall closes for another node, and the command that opens it. */

@@ -108,11 +108,7 @@ public final class LogProtocol {
       this.lines = lines;
     }
 
-    /**
-     * Decodes the next bytes.
-     *
-     * @throws FrameException if they are invalid
-     */
+    /** Decodes the next bytes; throws {@link FrameException} if they are invalid. */
     public void read(ByteString bytes) {
       buffer = buffer.concat(bytes);
       if (buffer.size() < neededBytes) {

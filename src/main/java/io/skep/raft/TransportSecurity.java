@@ -10,17 +10,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * <p>The key manager and the trust manager are consulted for each new connection. If they delegate
  * to the current credentials, certificates can be renewed and the CA can be replaced without a
- * restart. The trust manager also does the authorization: every peer that it accepts can write to
- * the log. Host names are not checked, because nodes are not identified by their addresses.
- *
- * @param keyManager this node's certificate and key
- * @param trustManager accepts the managers of this swarm only
- * @param peers authorizes each message on an open connection
+ * restart. The trust manager must accept only this swarm's managers, because every peer that it
+ * accepts can write to the log. Host names are not checked, because nodes are not identified by
+ * their addresses.
  */
 public record TransportSecurity(
     X509ExtendedKeyManager keyManager, X509ExtendedTrustManager trustManager, Peers peers) {
 
-  /** Authorizes peers on open connections. */
+  /** Authorizes each message on an open connection. */
   public interface Peers {
     /** The member id in a certificate that the trust manager has already accepted. */
     String memberId(X509Certificate certificate);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks which nodes could run slots whose local volumes are to move there. Not thread-safe. */
 public final class MoveTargets {
-  /** A slot that is to move. If it has no current task, only its placement rules are checked. */
+  /** A slot that is to move, with its tasks' spec. Without a task, only placement is checked. */
   public record MovingSlot(String name, TaskGroup group, @Nullable Task task) {}
 
   private final Map<NodeId, NodeInfo> nodes;
@@ -25,7 +25,6 @@ public final class MoveTargets {
     this.volumes = new VolumeUses(view);
   }
 
-  /** Returns all nodes, those with the fewest tasks first. */
   public List<NodeId> byLoad() {
     return nodes.values().stream()
         .sorted(Comparator.comparingInt(NodeInfo::activeTasks).thenComparing(NodeInfo::id))
@@ -52,7 +51,7 @@ public final class MoveTargets {
   }
 
   private Optional<String> refusal(NodeInfo node, MovingSlot slot) {
-    Pipeline pipeline = Pipeline.of(slot.group());
+    Pipeline pipeline = Pipeline.of(slot.group()); // the scheduler's filters
     Task task = slot.task();
     if (!ConditionFilter.of(slot.group()).isHealthy(node)) {
       return node.node().conditions().stream().findFirst().map(NodeCondition::summary);

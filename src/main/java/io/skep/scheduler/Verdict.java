@@ -38,11 +38,8 @@ public record Verdict(
   }
 
   /**
-   * A branch of a spread preference.
-   *
-   * @param preference such as {@code node.labels.zone}
-   * @param value the value of the label; empty if there is none
-   * @param tasks tasks of the service in the whole branch
+   * The nodes that have one value (empty if none) for a spread preference, such as {@code
+   * node.labels.zone}, and the number of the service's tasks on them.
    */
   public record Branch(String preference, String value, int tasks) {}
 
@@ -50,7 +47,6 @@ public record Verdict(
     return refusal().isEmpty();
   }
 
-  /** Returns the first filter that refuses the node. */
   public Optional<Check> refusal() {
     return checks.stream().filter(check -> !check.passes()).findFirst();
   }

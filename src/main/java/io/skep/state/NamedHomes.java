@@ -32,6 +32,7 @@ public final class NamedHomes {
       return Optional.empty();
     }
     Map<Long, SlotData> slots = new HashMap<>(currentSlots);
+    // Forget the homes that only the label has named, and that no task has used yet.
     slots.replaceAll(
         (_, data) ->
             new SlotData(
@@ -97,6 +98,6 @@ public final class NamedHomes {
             .map(node -> node.value().description())
             .map(description -> description.hostname())
             .orElse(host);
-    return new SlotData.Home(source, source, id, hostname, "", 0);
+    return new SlotData.Home(source, source, id, hostname, "", 0); // no address or task yet
   }
 }

@@ -48,7 +48,7 @@ public record SlotAddresses(SwarmView view) {
         List.of(
             virtualIp.filter(_ -> appliesTo(task) && task.slot() == 1),
             previousAddress.filter(_ -> !virtualIp.equals(previousAddress)));
-    // A reused container keeps its address, which it may have in its /etc/hosts.
+    // A task that reuses a donor task's container keeps its address, which may be in /etc/hosts.
     return (containers.containerDonor(task).isPresent() ? candidates.reversed() : candidates)
         .stream()
             .flatMap(Optional::stream)

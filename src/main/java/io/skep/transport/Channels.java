@@ -14,11 +14,11 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * Opens channels (see {@link ControlSocket}) to managers, and remembers the managers of earlier
- * releases, which speak only HTTP. Thread-safe.
+ * Opens channels (connections in the length-prefixed protocol of {@link ControlSocket}) to
+ * managers, and remembers those of earlier releases, which speak only HTTP. Thread-safe.
  */
 final class Channels {
-  /** How long no channel is tried again with a manager that speaks only HTTP. */
+  /** How long to use HTTP with such a manager before a channel is tried again. */
   private static final Duration UNSUPPORTED_TTL = Duration.ofMinutes(5);
 
   /** The manager speaks only HTTP. Nothing was sent to it. */
@@ -41,10 +41,8 @@ final class Channels {
   }
 
   /**
-   * Opens a channel; blocks.
-   *
-   * @param timeout the timeout for the handshake and for later reads
-   * @throws ConnectException if no TCP connection was established
+   * Opens a channel; blocks. The timeout applies to the handshake and to later reads. Throws {@link
+   * ConnectException} if no TCP connection was established.
    */
   ControlSocket open(InetSocketAddress to, Duration timeout) throws IOException {
     Socket tcp = new Socket(Proxy.NO_PROXY);

@@ -51,7 +51,6 @@ public final class ControlRequest {
     return http;
   }
 
-  /** The body as a stream of unlimited length. */
   public RequestEntity entity() {
     return (RequestEntity) http.entity().withoutSizeLimit();
   }
@@ -106,7 +105,7 @@ public final class ControlRequest {
     http.discardEntityBytes(materializer);
   }
 
-  /** Turns the connection into an agent session, which ends as described at {@link #upgrade}. */
+  /** Turns the connection into a node agent's session, which ends as in {@link #upgrade}. */
   public HttpResponse session(SessionActor<?> actor) {
     if (!connection.socket().isChannel()) {
       return upgrade(FrameStream.of(actor));
@@ -127,7 +126,7 @@ public final class ControlRequest {
     connection.continueWith(
         socket -> {
           socket.setReadTimeout(Relay.IDLE_TIMEOUT);
-          consumer.accept(KeyedSocket.of(socket));
+          consumer.accept(KeyedSocket.of(socket)); // with a key exported from TLS
         });
     return HttpResponse.create();
   }

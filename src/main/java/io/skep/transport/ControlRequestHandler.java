@@ -86,10 +86,7 @@ final class ControlRequestHandler {
     return new Caller(Principal.node(certified.get().node()), role);
   }
 
-  /**
-   * Reads the identity from the TLS session. The certificate may have expired since the handshake,
-   * so its validity is checked again.
-   */
+  /** Reads the TLS identity; fails if its certificate has expired since the handshake. */
   private static Optional<Identity> peer(PeerConnection connection) {
     try {
       return connection.socket().peer();

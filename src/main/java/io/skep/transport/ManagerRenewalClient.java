@@ -10,20 +10,15 @@ import java.util.function.Supplier;
 
 /**
  * Tries the managers in turn until one succeeds. Only the leader can renew certificates. Any
- * manager can return the certificate policy, but each such request starts with a different manager,
- * because one that was removed from the swarm would not know of newer changes.
+ * manager can return the policy (a certificate's due role and issuer), but each such request starts
+ * with a different one, because a manager that was removed would not know of newer changes.
  */
 public final class ManagerRenewalClient implements RenewalClient {
   private final ControlClient client;
   private final Supplier<List<InetSocketAddress>> managers;
   private final AtomicInteger nextStart = new AtomicInteger();
 
-  /**
-   * Creates a client.
-   *
-   * @param client authenticates as this node
-   * @param managers returns the control addresses of the known managers, the leader's first
-   */
+  /** The client must authenticate as this node, and the leader's address must come first. */
   public ManagerRenewalClient(ControlClient client, Supplier<List<InetSocketAddress>> managers) {
     this.client = client;
     this.managers = managers;

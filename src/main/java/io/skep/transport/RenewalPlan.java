@@ -12,11 +12,7 @@ public final class RenewalPlan {
 
   private RenewalPlan() {}
 
-  /**
-   * The time to renew.
-   *
-   * @param random from 0 to 1; spreads the renewals of nodes that were certified at the same time
-   */
+  /** {@code random} (0 to 1) spreads the renewals of nodes certified at the same time. */
   static Instant due(Instant notBefore, Instant notAfter, double random) {
     return at(notBefore, notAfter, MIN_FRACTION + FRACTION_RANGE * random);
   }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * In a what-if replay, plans the runs of the scheduled jobs whose specs the user has changed. Their
- * recorded runs cannot be reused, because the schedule may have changed too.
+ * In a what-if replay (a simulation of the past), plans the runs of scheduled jobs whose specs the
+ * user has changed. Recorded runs cannot be reused, as the schedule may have changed too.
  */
 record ChangedSchedules(CronPlanner cron, Set<ServiceId> changed) implements Planner<ServiceId> {
   @Override

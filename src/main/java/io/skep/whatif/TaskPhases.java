@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Follows events and notifies a listener when a task enters or leaves a {@link Phase}. */
+/** Reports when a task enters or leaves a {@link Phase}: preparing, starting, running, stopping. */
 final class TaskPhases {
-  /** A task's phase, and when the task entered it. */
   record PhaseEntry(Phase phase, Instant at) {}
 
   interface Listener {
@@ -30,7 +29,7 @@ final class TaskPhases {
     this.listener = listener;
   }
 
-  /** Starts with the tasks of a view, as if they had just entered their phases. */
+  /** Starts with the existing tasks, as if they had just entered their phases. */
   void begin(SwarmView view, Instant now) {
     new TreeSet<>(view.tasks().keySet()).forEach(id -> update(view, id, now));
   }

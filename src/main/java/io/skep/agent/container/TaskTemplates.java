@@ -46,11 +46,8 @@ final class TaskTemplates {
   }
 
   /**
-   * Returns the contents of the file for a secret or config.
-   *
-   * @param expanded the task's spec with its templates expanded
-   * @param lookups for {@code secret} and {@code config}, a function from target name to content
-   * @throws TemplateException if the payload is a template that cannot be expanded
+   * Returns the file contents of a secret or config, or throws {@link TemplateException}. {@code
+   * lookups} has, for "secret" and "config", a function from target name to content.
    */
   static byte[] expandPayload(
       AssignedTask task,

@@ -149,10 +149,10 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   }
 
   /**
-   * Derives the expected volumes in a swarm whose storage format is below 5. Its leader sends only
-   * "homes", the mount sources whose data it believes to be on this host. If one required volume
-   * has files, the disk is the same, so the others are not required: they may always have been
-   * empty.
+   * Derives the expected volumes if the leader sends no {@code localVolumes}, as before version 5
+   * of the storage format. It then sends "homes", the mount sources whose data it believes to be on
+   * this host, and which of them are "required" to exist. If one required volume has files, the
+   * disk is the same, so the others are not required: they may always have been empty.
    */
   private List<ExpectedVolume> expectedFromHomes(
       AssignedTask task, ContainerSpec spec, boolean hasNamedVolumes) throws IOException {
@@ -177,6 +177,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
     }
     List<ExpectedVolume.Service> own =
         List.of(new ExpectedVolume.Service(OneOff.ownerName(task.serviceName()), Program.of(spec)));
+    // No marker ID; spared from pruning, not claimed by a volume move, and may be emptied.
     return required.entrySet().stream()
         .map(
             each ->
@@ -192,6 +193,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
         .toList();
   }
 
+  /** Whether it is an anonymous volume that the slot keeps, or that a label tells it to adopt. */
   private static boolean isSlotAnonymousVolume(AssignedTask task, String volume) {
     String service = task.serviceName();
     return SlotVolumes.areKept(task)

@@ -22,7 +22,6 @@ public final class EngineCalls implements AutoCloseable {
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Sets separate concurrency limits for short and long calls. */
   public EngineCalls(int maxCalls, int maxLongCalls) {
     permits = new Semaphore(maxCalls, true);
     longPermits = new Semaphore(maxLongCalls, true);

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The settings of {@code skep.image-cleanup}.
  *
- * @param keep how many distinct images to retain for each service
+ * @param rule the disk usage, in percent, above which a cleanup starts and below which it ends
  * @param path a directory on the disk that holds the images; empty to detect it
  */
 public record CleanupSettings(

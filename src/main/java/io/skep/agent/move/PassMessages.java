@@ -10,9 +10,9 @@ import java.util.Map;
 
 /**
  * The JSON messages around the files of a pass (one round of copying in a volume move). The
- * receiver first sends its engine's {@code Confinement}, which has the ID maps. The sender replies
- * with an {@link Offer}, the file tree of each offered volume, and {@code true} once it has checked
- * that the volumes are still the same. The receiver confirms with {@code true}.
+ * receiver first sends its engine's {@code Confinement}, which has the UID and GID maps. The sender
+ * replies with an {@link Offer}, the file tree of each offered volume, and {@code true} once it has
+ * checked that the volumes are still the same. The receiver confirms with {@code true}.
  */
 final class PassMessages {
   private static final int MAX_MESSAGE_BYTES = 4 << 20;

@@ -6,7 +6,7 @@ import io.skep.model.spec.node.NodeDescription;
 import java.util.Optional;
 
 /**
- * Keeps the node's description on disk. A daemon that starts while its Docker Engine does not
+ * Keeps the node's description on disk. A Skep daemon that starts while its Docker Engine does not
  * respond registers with the stored description, because otherwise the node would count as down
  * although its containers still run. Not thread-safe; used by the agent only.
  */

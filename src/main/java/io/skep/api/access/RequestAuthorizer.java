@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Authorizes one request of a client that is not an admin of the host.
  *
  * <p>A coarse check comes first: whether the client may use the route on any object at all. The
- * exact check then uses the objects that the request names.
+ * exact check then uses the objects that the request names. The rule's {@link Scope} says on which
+ * objects the client needs rights. An action with null labels is about all objects of a kind.
  *
  * @param currentRights returns the client's current rights, which may change during a long response
  * @param deny records a denial, and returns the exception to throw
@@ -66,7 +67,7 @@ record RequestAuthorizer(
     Rights rights = currentRights.get();
     for (Action action : required.actions()) {
       if (!rights.allows(action)) {
-        if (!action.kind().isShared()) {
+        if (!action.kind().isShared()) { // shared: of the swarm, not of one host
           own.skipInspectedKind(request);
         }
         throw denial(action, required.nameOf(action, rule));
@@ -101,10 +102,10 @@ record RequestAuthorizer(
           hasAll
               || (rule.operation().equals("deploy")
                   && routeActions.stream().anyMatch(rights::allowsSome));
-      case SOME -> routeActions.stream().anyMatch(rights::allowsSome);
+      case SOME -> routeActions.stream().anyMatch(rights::allowsSome); // any one action suffices
       case HISTORY ->
           new HistoryVisibility(request.principal().subject(), rights).canSeeAnyObject();
-      case TASKS -> hasAll || rights.allowsSome(READ_SERVICE);
+      case TASKS -> hasAll || rights.allowsSome(READ_SERVICE); // the list of containers
       case PUBLIC, NAMED, LOCAL, ALL, OBJECT, CONTAINER, EXEC, APPROVAL -> hasAll;
     };
   }
@@ -139,7 +140,7 @@ record RequestAuthorizer(
           400, "ambiguous request (expected: HTTP/1.1, and a path without .. and %2F)");
     }
     if (!request.head().method().equals("PUT")) {
-      request.body();
+      request.body(); // reads it in full; a PUT may be a large upload
     }
   }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The input of the {@link RequestReaders}, which determine the permissions that a request needs.
- * The {@code on...} methods return the route's permissions for particular objects.
+ * The {@code actionsOn...} methods return the route's permissions for particular objects.
  *
  * @param container the task container that the request targets, if any
  * @param nameOrId the object's name or ID in the path, as the client sent it
@@ -60,19 +60,18 @@ record RequestContext(
         .requiring(rule.actions(rule.kind(), Immutable.sortedOrEmpty(labels)), _ -> nameOrId);
   }
 
-  /** For an object that the request creates. */
   RequestActions onNew(String name, @Nullable Map<String, String> labels) {
     return RequestActions.forObject(name).requiring(rule.actions(rule.kind(), labels), _ -> name);
   }
 
   /**
-   * For an object that is not in the view. Rethrows unless the client has rights for all objects,
-   * because the handler may still find a removed service or a local network.
+   * For an object that the swarm does not have. Rethrows unless the client has rights for all
+   * objects, because the handler may still find a removed service or a local network.
    */
   RequestActions onMissing(ApiException missing) {
     if (!onAll().actions().stream().allMatch(rights::allows)) {
       throw missing;
     }
-    return onAll().withEffect(RequestActions.Effect.BY_ENGINE);
+    return onAll().withEffect(RequestActions.Effect.BY_ENGINE); // the engine executes it
   }
 }

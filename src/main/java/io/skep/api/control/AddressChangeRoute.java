@@ -41,15 +41,12 @@ public final class AddressChangeRoute {
   /** The status if another live host has this node's identity, as a cloned machine does. */
   public static final int DUPLICATE = 409;
 
-  /** The status if another host holds the node's session, but is not known to be alive. */
+  /** The status if another host has the node's agent session, but is not known to be alive. */
   public static final int UNDECIDED = 423;
 
   /**
-   * The request: a node's new addresses.
-   *
-   * @param address without a port
-   * @param raft host and port of its Raft server; only used for managers
-   * @param control host and port of its control port; only used for managers
+   * The request: a node's new IP address and, used only for managers, the host and port of its Raft
+   * server and of its control port.
    */
   public record Moved(String address, String raft, String control) {
     public static Moved to(SwarmState state) {
@@ -154,7 +151,7 @@ public final class AddressChangeRoute {
                             }));
   }
 
-  /** Checks the caller; for the leader's own node ID by address, because it has no session. */
+  /** Checks the caller. The leader has no agent session, so its own ID is checked by address. */
   private CompletionStage<SessionHolders.Outcome> verify(
       NodeId id, Moved addresses, String remoteAddress) {
     if (id.equals(self.nodeId())) {

@@ -27,10 +27,10 @@ import java.util.Optional;
 final class DeploymentJson {
   private DeploymentJson() {}
 
-  /** Returns the fields that a list of deployments shows. */
+  /** Returns the fields for a list of deployments. The progress excludes steps of a rollback. */
   static ObjectNode summary(SwarmView view, DeploymentId id, Deployment deployment) {
     DeploymentSpec spec = deployment.spec();
-    Meta origin = deployment.origin();
+    Meta origin = deployment.origin(); // of the request that started it
     ObjectNode json =
         Json.object()
             .put("id", id.value())

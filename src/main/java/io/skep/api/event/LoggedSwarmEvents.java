@@ -109,6 +109,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
         .withAttributes(ActorAttributes.dispatcher("pekko.actor.default-blocking-io-dispatcher"));
   }
 
+  /** Derives API events from logged ones, starting at a snapshot of the swarm's state. */
   private static Iterator<Optional<SwarmEvent>> events(
       ActiveSwarm swarm, Instant since, long last) {
     SwarmView start =
@@ -119,7 +120,6 @@ public final class LoggedSwarmEvents implements SwarmEvents {
     return readLog(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
   }
 
-  /** Returns the logged events with an index above {@code after}, up to {@code last}. */
   static Stream<LoggedEvent> readLog(ActiveSwarm swarm, long after, long last) {
     return swarm.history().from(after).takeWhile(event -> event.index() <= last);
   }

@@ -12,7 +12,7 @@ import io.skep.model.NodeId;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reaches the Docker engine of any node. Opening a tunnel may throw {@link ApiException}. */
+/** Reaches the Docker Engine of any node. Opening a tunnel may throw {@link ApiException}. */
 public record NodeEngines(
     SwarmLifecycle lifecycle, PassThrough local, Function<NodeId, Duplex> tunnels) {
   public boolean isLocal(NodeId node) {
@@ -24,7 +24,7 @@ public record NodeEngines(
     return isLocal(node) ? local : new Remote(() -> tunnels.apply(node));
   }
 
-  /** Passes requests on unchanged, because the remote daemon adapts them to its engine. */
+  /** Passes requests on unchanged, because the remote Skep daemon adapts them to its engine. */
   private record Remote(Supplier<Duplex> tunnel) implements PassThrough {
     @Override
     public Duplex open() {

@@ -52,6 +52,7 @@ public final class NetworkCheckRoutes {
     json.put("nodes", report.nodes());
     addFaults(report.faults(), json.putArray("faults"));
     addFaults(report.unchecked(), json.putArray("unchecked"));
+    // Networks that still have their gateway on a host, as Skep 0.2.0 created them.
     addFaults(report.oldLayout(), json.putArray("oldLayout"));
     return json;
   }

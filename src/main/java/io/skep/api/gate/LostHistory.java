@@ -21,7 +21,7 @@ public final class LostHistory {
   /** Like the two-argument overload; {@code moment} describes the moment in the error message. */
   static void requireRetained(SwarmView current, long index, String moment) {
     Horizon horizon = current.horizon();
-    if (index < horizon.archived()) {
+    if (index < horizon.archived()) { // the last archived event
       throw new ApiException(
           GONE,
           ("the swarm %s is only in the archive, which 'skep at --archive' reads"

@@ -26,11 +26,7 @@ public sealed interface AsOf {
   /** After all events up to this time, by the managers' clocks. */
   record Time(Instant time) implements AsOf {}
 
-  /**
-   * Returns the moment that a request names; empty if it is about the current state.
-   *
-   * @throws ApiException 400 if the value is neither an index nor a time
-   */
+  /** Returns the request's moment; empty for the current state. Throws 400 if it is invalid. */
   static Optional<AsOf> of(Query query, Headers headers) {
     return query
         .value(PARAMETER)
@@ -40,11 +36,8 @@ public sealed interface AsOf {
   }
 
   /**
-   * Parses a moment; a time without a zone is in UTC. A time given in whole seconds includes the
-   * events within that second.
-   *
-   * @param parameter the parameter's name, for the error message
-   * @throws ApiException 400 if the text is not a moment
+   * Parses a moment, or throws 400 with the parameter's name. A time without a zone is in UTC. A
+   * time in whole seconds includes the events within that second.
    */
   static AsOf parse(String parameter, String text) {
     return parse(parameter, text, time -> time.endOrNow(Instant.now()));

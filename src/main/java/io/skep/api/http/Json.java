@@ -27,11 +27,7 @@ public final class Json {
     return PlainJson.MAPPER.createObjectNode();
   }
 
-  /**
-   * Parses a JSON value.
-   *
-   * @throws IOException if the bytes are not JSON
-   */
+  /** Parses a JSON value; throws if the bytes are not JSON. */
   public static JsonNode tree(ByteString bytes) throws IOException {
     return PlainJson.MAPPER.readTree(bytes.toArrayUnsafe());
   }

@@ -70,10 +70,7 @@ public record Query(Map<String, List<String>> values) {
     return values.getOrDefault(name, List.of());
   }
 
-  /**
-   * Whether a flag is set. Missing, empty, {@code 0}, {@code no}, {@code false} and {@code none}
-   * mean no.
-   */
+  /** Whether a flag is set: its value is present, and not one of {@code FALSE_VALUES}. */
   public boolean flag(String name) {
     return !FALSE_VALUES.contains(text(name).trim().toLowerCase(Locale.ROOT));
   }

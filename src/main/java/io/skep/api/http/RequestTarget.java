@@ -9,12 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parsed target of a request line.
- *
- * @param version the requested API version; empty if the path has none
- * @param versionText the version as it was written; empty if there is none
- * @param path the path without the version, still percent-encoded
- * @param rawQuery the text after the question mark; empty if there is none
+ * The parsed target of a request line. The path is still percent-encoded, and lacks the API
+ * version, which {@code versionText} has as written. A missing version or query is empty.
  */
 public record RequestTarget(
     Optional<ApiVersion> version, String versionText, String path, String rawQuery) {

@@ -208,11 +208,7 @@ public final class NetworkRoutes {
             found.id(), found.value(), view.shared().addresses(), request.version()));
   }
 
-  /**
-   * Finds a network by its exact id or name.
-   *
-   * @param predefined whether to include networks that every engine has, such as {@code host}
-   */
+  /** Finds by exact ID or name; {@code predefined} includes networks such as {@code host}. */
   static Optional<Found<NetworkId, Network>> findExact(
       SwarmView view, String nameOrId, boolean predefined) {
     SharedObjects shared = view.shared();
@@ -365,7 +361,6 @@ public final class NetworkRoutes {
         .anyMatch(each -> each.getKey().value().startsWith(nameOrId));
   }
 
-  /** Returns the handler that removes a swarm network on the leader. */
   Handler removal() {
     return gate.onLeader(
         Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeSwarmNetwork));

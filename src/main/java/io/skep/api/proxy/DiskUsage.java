@@ -95,12 +95,8 @@ final class DiskUsage implements Handler {
   }
 
   /**
-   * A type of object that uses disk space. The totals are computed in the same way as by older
-   * clients.
-   *
-   * @param type name in the request's {@code type} parameter
-   * @param responseName name in the response
-   * @param listName name of the list in the engine's response
+   * A type of object, with its names in the request's {@code type} parameter, in the response, and
+   * in the engine's response. The totals are computed in the same way as by older clients.
    */
   private record Kind(
       String type,

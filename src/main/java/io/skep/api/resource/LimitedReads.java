@@ -10,9 +10,7 @@ import io.skep.api.http.Handler;
 public final class LimitedReads {
   private LimitedReads() {}
 
-  /**
-   * Like {@link Gate#consistentRead}, but never forwards a request whose response must be filtered.
-   */
+  /** Wraps a read handler, so that only unrestricted clients' requests may be forwarded. */
   public static Handler reading(Gate gate, Handler handler) {
     Handler forwardable = gate.consistentRead(handler);
     Handler localOnly = gate.localRead(handler);

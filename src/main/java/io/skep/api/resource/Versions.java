@@ -40,13 +40,14 @@ public final class Versions {
             .formatted(kind, text, text, reason));
   }
 
-  /** Throws if the desired state has changed since this version, or the version is too new. */
+  /** Throws unless the version lies between the last desired state change and the last write. */
   public static void requireCurrent(Versioned<?> entry, long version) {
     if (version < entry.desiredIndex() || version > entry.index()) {
       throw outOfSequence();
     }
   }
 
+  /** Swarm's error; {@code true} marks it as a manager's, whose message has the gRPC code. */
   private static ApiException outOfSequence() {
     return ErrorResponses.of(
         new SpecFault(true, io.skep.model.Rejection.Code.UNKNOWN, "update out of sequence"));

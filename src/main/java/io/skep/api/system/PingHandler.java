@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * {@code /_ping}: clients call it often to negotiate the API version, so it must be cheap. The
- * engine is asked at most once a second, and not waited for if it is slow.
+ * Docker Engine is asked at most once a second, and not waited for if it is slow.
  *
- * <p>After a start, it waits until the daemon knows whether it is in a swarm. Test suites that
+ * <p>After a start, it waits until the Skep daemon knows whether it is in a swarm. Test suites that
  * restart a daemon take the first successful ping as the sign that the node is back.
  */
 final class PingHandler implements Handler {
@@ -37,6 +37,7 @@ final class PingHandler implements Handler {
         .thenApply(facts -> respond(request, facts));
   }
 
+  /** Besides Docker's headers, sends the swarm's ID and the version of its default settings. */
   private ApiResponse respond(ApiRequest request, EngineFacts facts) {
     ApiResponse response =
         ApiResponse.text(200, request.method().equals("HEAD") ? "" : "OK")

@@ -45,7 +45,7 @@ final class LogProgress {
     errors.put(task, reason);
   }
 
-  /** Lets an interrupted log be opened again. */
+  /** Lets an interrupted log be opened again, with options that select its remaining lines. */
   void resume(TaskId task, LogOptions remainder) {
     resumable.put(task, remainder);
   }

@@ -14,14 +14,14 @@ final class AccessSummary {
       case AccessEvent.RolesGranted it -> it.subject() + " " + it.roles();
       case AccessEvent.CredentialIssued it -> it.type() + " " + it.id() + " for " + it.subject();
       case AccessEvent.CredentialRevoked it -> it.id();
-      case AccessEvent.ProtectionChanged it -> it.rules().toString();
+      case AccessEvent.ProtectionChanged it -> it.rules().toString(); // which actions need approval
       case AccessEvent.ApprovalRequested it -> it.id() + " " + it.request();
       case AccessEvent.RequestRejected it ->
           it.id() + (it.reason().isEmpty() ? "" : "  (" + it.reason() + ")");
       case AccessEvent.RequestApproved it -> it.id();
       case AccessEvent.ApprovalWithdrawn it -> it.id();
       case AccessEvent.ApprovalUsed it -> it.id();
-      case AccessEvent.ApprovalReturned it -> it.id();
+      case AccessEvent.ApprovalReturned it -> it.id(); // valid again, as its use failed
     };
   }
 }

@@ -20,6 +20,7 @@ public final class LoggedEvents {
    * principal and the election as the cause.
    */
   public static LoggedEvent of(StoredEvent stored) {
+    // The place says whether the event lies in the archived range of the log.
     return new LoggedEvent(
         stored.index(), stored.persistenceId(), recorded(stored), null, stored.place(), null);
   }

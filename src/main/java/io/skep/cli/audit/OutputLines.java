@@ -71,12 +71,14 @@ final class OutputLines {
         out.println("  More: skep output " + output.path("name").asText());
       }
     } else if (failed) {
+      // The field "off" says why saving output is disabled.
       out.println("  Last output: " + output.path("off").asText("none is kept of this task"));
     }
   }
 
   private static Optional<JsonNode> relevantTask(JsonNode explanation, JsonNode tasks) {
     if (explanation.has("deployment")) {
+      // "because" lists the causes of the deployment's state, newest first.
       List<Instant> times =
           explanation.path("because").valueStream().map(OutputLines::time).toList();
       return tasks

@@ -25,7 +25,7 @@ public abstract class OperationCommand implements Callable<Integer> {
       "Exit code: 0 done, 1 refused, 4 failed or not confirmed by a node, 5 outcome unknown.";
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
-  @Mixin private final Consent consent = new Consent();
+  @Mixin private final Consent consent = new Consent(); // --dry-run and --yes
   @Mixin private final ServiceNames names = new ServiceNames();
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
 
@@ -73,7 +73,7 @@ public abstract class OperationCommand implements Callable<Integer> {
 
   private int run(String stack, List<Match> services) {
     ObjectNode body = PlainJson.MAPPER.createObjectNode();
-    if (services.stream().allMatch(Match::isNamed)) {
+    if (services.stream().allMatch(Match::isNamed)) { // not selected by their stack
       services.stream().map(Match::name).forEach(body.putArray("services")::add);
     }
     String path = "/skep/v1/stacks/" + UrlText.encode(stack) + "/" + spec.name();

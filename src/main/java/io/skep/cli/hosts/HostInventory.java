@@ -43,7 +43,7 @@ final class HostInventory implements AutoCloseable {
     this.existingContext = existingContext;
   }
 
-  /** Inspects the hosts. A named one must respond; one known only from the context is skipped. */
+  /** Inspects the hosts. Those that the user named must respond; others may be skipped. */
   void collect(List<SshAddress> named) {
     List<SshAddress> contextHosts =
         existingContext == null
@@ -72,6 +72,7 @@ final class HostInventory implements AutoCloseable {
     Swarm currentSwarm = swarm;
     if (existingContext != null
         && (currentSwarm == null || !currentSwarm.id().equals(existingContext.swarm()))) {
+      // The context's swarm was not found. Go on only if the user is setting its hosts up anew.
       boolean isRebuilt =
           currentSwarm == null
               ? reached.size() == allHosts.size()

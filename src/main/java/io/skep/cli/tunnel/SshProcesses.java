@@ -29,7 +29,7 @@ final class SshProcesses {
   /** Ignores SIGINT: Control-C reaches ssh too, but {@code skep run} still needs the connection. */
   private static final String LOGIN_SCRIPT = "trap '' INT; exec ssh \"$@\"";
 
-  /** A session's ssh handles SIGINT even if it is ignored, so it leaves the process group. */
+  /** The later ssh processes catch even an ignored SIGINT, so they leave the process group. */
   private static final String SESSION_SCRIPT =
       """
       command -v setsid >/dev/null && exec setsid ssh "$@"
@@ -169,7 +169,7 @@ final class SshProcesses {
         text.delete(0, Math.max(0, text.length() - MAX_STDERR_LENGTH));
       }
     } catch (IOException _) {
-      // This process has killed ssh.
+      // This JVM has killed ssh.
     }
     return text.toString()
         .lines()

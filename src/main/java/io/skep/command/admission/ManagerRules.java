@@ -17,6 +17,7 @@ import java.util.Optional;
 public final class ManagerRules {
   private ManagerRules() {}
 
+  /** The rule for a demotion takes a lock, so that two nodes are never demoted at once. */
   public static AdmissionRule of(SwarmView view, NodeId id, NodeCommand command, Quorum quorum) {
     return command instanceof UpdateNode update
             && !NodeRole.MANAGER.is(update.spec().role())

@@ -6,7 +6,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.SubscriptionId;
 import java.util.Map;
 
-/** Checks that the names of subscriptions are unique. */
+/** Checks that the names of subscriptions to the swarm's events are unique. */
 public final class SubscriptionRules {
   private SubscriptionRules() {}
 

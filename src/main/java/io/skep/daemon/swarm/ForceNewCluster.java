@@ -47,7 +47,7 @@ final class ForceNewCluster {
   /** Returns the action that restarts a running manager as the only one, with all its data. */
   static NodeStart.Starter of(SwarmNode manager, NodeDependencies dependencies, Meta meta) {
     requireEvents(manager);
-    SwarmState state = manager.state().withRole(NodeRole.MANAGER, true);
+    SwarmState state = manager.state().withRole(NodeRole.MANAGER, true); // true: a Raft member
     // Remember the last committed event. Forcing also commits later entries, at whose indexes the
     // other managers may have committed different ones.
     long committed = manager.requireManager().system().journal().log().lastIndex();
@@ -55,9 +55,10 @@ final class ForceNewCluster {
   }
 
   /**
-   * Throws if this manager lacks the swarm's events. One that is not in the Raft group yet must
-   * have read them up to its promotion. A member with the Raft journal may have read none, unless a
-   * fault is the cause, because after a crash it applies its log only once there is a leader.
+   * Throws if this manager lacks the swarm's events. One that is not a Raft member yet must have
+   * read them up to its promotion. A member that stores events in the Raft log may have read none,
+   * because after a crash it applies the log only once there is a leader; other reasons are
+   * refused.
    */
   private static void requireEvents(SwarmNode manager) {
     ManagerSystem system = manager.requireManager().system();
@@ -101,8 +102,9 @@ final class ForceNewCluster {
     }
   }
 
-  /** Records that events after this index may differ from those in other copies of the log. */
+  /** Records a branch: events after this index may differ from those in other copies of the log. */
   private static void startBranch(ManagerSystem system, long after, Meta meta) {
+    // false: the old swarm does not keep running separately.
     Branch branch = new Branch(new IdSource(new SecureRandom()).next(), after, false);
     ManagerSystem.await(
         system

@@ -55,12 +55,7 @@ public final class NetworkCheck {
     boolean withHosts;
   }
 
-  /**
-   * Creates the checker of a manager.
-   *
-   * @param clockOffsets the nodes with wrong clocks, and how far they are ahead
-   * @param executor runs the checks; must allow blocking
-   */
+  /** The offsets say how far wrong node clocks are ahead. The executor must allow blocking. */
   public NetworkCheck(
       LiveView live,
       AgentQuestions agents,
@@ -72,7 +67,7 @@ public final class NetworkCheck {
     this.executor = executor;
   }
 
-  /** Creates a checker for which no agent answers, as in a warm-up. */
+  /** Creates a checker for which no agent answers, as in the warm-up of the JVM. */
   public static NetworkCheck withoutAgents(LiveView live) {
     return new NetworkCheck(
         live,
@@ -140,7 +135,7 @@ public final class NetworkCheck {
     faults.addAll(nodeFaults.ofClocks(clockOffsets.get()));
     List<PathResults.BlockedPort> closed = new ArrayList<>();
     List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>();
-    Scope scope = round.withHosts ? Scope.TASKS : null;
+    Scope scope = round.withHosts ? Scope.TASKS : null; // also probes the paths to tasks
     Map<Boolean, List<Peer>> byIpVersion =
         nodeFaults.probeableNodes().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));

@@ -45,7 +45,7 @@ final class ServiceEvaluator {
   private final ServiceId id;
   private final Service service;
   private final ServiceMode mode;
-  private final Deadlines deadlines;
+  private final Deadlines deadlines; // notes when the verdict may change by itself
   private final boolean isJob;
   private final boolean isGlobal;
 
@@ -121,7 +121,7 @@ final class ServiceEvaluator {
     return isJob ? task.revision() == service.revision() : !service.isCanary(task.revision());
   }
 
-  /** Whether the slot of a global service is on a node that should have a task. */
+  /** Whether a global slot's node should have a task. An "attempt" is one of the restart policy. */
   private boolean isOnEligibleNode(SlotHistory slot) {
     Task task = slot.current().task();
     if (isJob && task.countsAsAttempt() && task.outcome().countsAsRun()) {
@@ -181,6 +181,7 @@ final class ServiceEvaluator {
         : new HealthVerdict(State.IDLE, "scaled-to-zero", "it is scaled to 0");
   }
 
+  /** Reports the worst slot, if it has a fault. A broken slot needs someone to intervene. */
   private Optional<HealthVerdict> fault(List<SlotResult> results, long desired) {
     long faults = count(results, each -> each.phase().isFault());
     boolean serves = results.stream().anyMatch(SlotResult::serves);

@@ -44,11 +44,11 @@ public record ServiceStep(
   }
 
   /**
-   * A spec with its registry credentials.
+   * A spec with its encrypted registry credentials.
    *
    * @param revision the service revision that had this spec; 0 if none had
    * @param ending how a Compose service had exited with this spec; null if it had not, and before
-   *     storage format 4
+   *     version 4 of the storage format
    */
   public record Version(
       ServiceSpec spec,
@@ -99,12 +99,10 @@ public record ServiceStep(
     return to != null && StoppedLabel.isStopped(to.spec());
   }
 
-  /** Whether the step starts a service that was stopped. */
   public boolean startsService() {
     return from != null && to != null && StoppedLabel.isStopped(from.spec()) && !stopsService();
   }
 
-  /** Returns the specs of {@code from} and {@code to}, where present. */
   public Stream<ServiceSpec> specs() {
     return Stream.concat(Stream.ofNullable(from), Stream.ofNullable(to)).map(Version::spec);
   }

@@ -34,10 +34,8 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
   public record Host(NodeId id, String hostname, String address) {}
 
   /**
-   * A volume of a slot.
-   *
-   * @param source the name of the volume in the spec, which may be a template
-   * @param volume its name on the node
+   * A volume that a slot (replica) uses. {@code source} is its name in the spec, which may be a
+   * template, and {@code volume} its name on the node.
    */
   public record Use(String service, long slot, String source, String volume) {
     /** Whether this is a host path, which is not copied but also ties the slot to its node. */
@@ -51,17 +49,12 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
     }
   }
 
-  /**
-   * Volumes that move together because slots share them.
-   *
-   * @param bytes their size when the move was planned
-   */
+  /** Volumes that move together because slots share them, with their size at planning time. */
   public record Part(Host to, List<Use> uses, long bytes) {
     public Part {
       uses = List.copyOf(uses);
     }
 
-    /** Returns the names of the volumes, sorted. */
     public List<String> volumes() {
       return uses.stream()
           .filter(use -> !use.hasHostPath())
@@ -71,17 +64,11 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
           .toList();
     }
 
-    /** Returns the names of the slots, sorted. */
     public List<String> slotNames() {
       return uses.stream().map(Use::slotName).distinct().sorted().toList();
     }
   }
 
-  /**
-   * How the node is drained.
-   *
-   * @param deadline null for the node's default deadline
-   * @param leaveData whether to drain although slots still have data there
-   */
+  /** A null deadline means the node's default. {@code leaveData} drains even if data remains. */
   public record Drain(@Nullable String deadline, boolean leaveData) {}
 }

@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Events of a network. */
 public sealed interface NetworkEvent {
   /**
-   * The network was created.
-   *
-   * @param allocation the subnets and VXLAN ids of an overlay network; null for other networks, and
-   *     in events of early versions, for which the view derives it
+   * The network was created. The allocation has an overlay network's subnets and VXLAN IDs. It is
+   * null for other networks, and in events of early releases, where it is derived on replay.
    */
   record NetworkCreated(
       NetworkSpec spec,

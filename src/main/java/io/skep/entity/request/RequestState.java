@@ -2,7 +2,7 @@ package io.skep.entity.request;
 
 import io.skep.entity.RecentKeys;
 
-/** The state of a request entity: an idempotent {@link Request}, or a series of audit records. */
+/** The state of an entity for an API {@link Request} with an idempotency key, or for auditing. */
 public sealed interface RequestState permits Request, RequestState.Served {
   /** The keys of the latest audit records, for detecting a record that a node resends. */
   record Served(RecentKeys keys) implements RequestState {}

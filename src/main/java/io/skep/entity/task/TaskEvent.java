@@ -83,7 +83,6 @@ public sealed interface TaskEvent {
   /** The status changed, as reported by the node or set by a manager. */
   record TaskStatusChanged(TaskStatus status) implements TaskEvent {}
 
-  /** The desired state changed. */
   record TaskDesired(TaskState desired) implements TaskEvent {}
 
   /** The task was removed; its events stay in the journal. */

@@ -20,7 +20,6 @@ public final class DockerConfig {
 
   private static final String DOCKER_HUB_SERVER = "https://index.docker.io/v1/";
 
-  /** Runs credential helpers. */
   public interface Helpers {
     /** Returns the output of {@code PROGRAM get}; empty if it has no login for the server. */
     Optional<String> get(String program, String server) throws IOException;

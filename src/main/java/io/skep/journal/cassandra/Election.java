@@ -1,11 +1,6 @@
 package io.skep.journal.cassandra;
 
-/**
- * An election that this manager has won.
- *
- * @param group identifies the Raft group, the same on all its members
- * @param term the Raft term
- */
+/** An election that this manager has won: the ID of its Raft group, and the Raft term. */
 record Election(String group, long term) {
   static final Election NONE = new Election("", 0);
 

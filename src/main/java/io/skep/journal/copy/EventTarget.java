@@ -15,9 +15,7 @@ public interface EventTarget extends AutoCloseable {
 
   /**
    * Declares that the events up to {@code start} were archived, so that some of them will be
-   * missing.
-   *
-   * @throws CopyFailedException if this journal needs all events
+   * missing. Throws {@link CopyFailedException} if this journal needs all events.
    */
   default void startAt(LogStart start) {
     if (start.index() > 0) {

@@ -104,13 +104,7 @@ final class Applier {
     }
   }
 
-  /**
-   * The result of applying an entry.
-   *
-   * @param outcomes one result per operation
-   * @param events the events that were added
-   * @param freedBytes the size of the rows that were replaced or deleted
-   */
+  /** One result per operation, the added events, and the size of replaced or deleted rows. */
   record ApplyResult(
       List<OperationResult> outcomes, List<EventStore.IndexedRow> events, long freedBytes) {}
 
@@ -191,7 +185,7 @@ final class Applier {
       }
       change.putHead(write.persistenceId(), entityHead.withHighestSequenceNr(number - 1));
       state = state.withLastEvent(index - 1);
-      return new Done(first);
+      return new Done(first); // the index of the first event
     }
 
     private OperationResult skip(Operation.SkipNumbers skip) {
@@ -233,6 +227,7 @@ final class Applier {
       return delete(new Operation.DeleteEvents(empty.persistenceId(), empty.toSequenceNr()));
     }
 
+    // Moves the log's start (its archive boundary) forward, and deletes archived events.
     private OperationResult remove(Operation.RemoveEvents remove) {
       long start = remove.start().index();
       if (start > state.start().index() && start < state.lastEventIndex()) {

@@ -15,7 +15,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 final class Divergence {
   private Divergence() {}
 
-  /** Whether the request contradicts the store. Only meaningful if the leader is current. */
+  /** Whether the request contradicts the store. Only meaningful if its term is not outdated. */
   static boolean isRevealedBy(AppendEntriesRequestProto request, StoreState store) {
     var previous = request.getPreviousLog();
     return (request.hasPreviousLog()
@@ -40,8 +40,8 @@ final class Divergence {
   }
 
   /**
-   * Whether the entry comes from another process than the leader that started the store's current
-   * term. A term can have two leaders if a member has forgotten its vote.
+   * Whether the entry is from another process than the leader that opened the store's term by
+   * logging OpenTerm. A term can have two leaders if a member has forgotten its vote.
    */
   private static boolean hasSecondLeader(LogEntryProto entry, StoreState store) {
     if (entry.getTerm() != store.openTerm() || !entry.hasStateMachineLogEntry()) {

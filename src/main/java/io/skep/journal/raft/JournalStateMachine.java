@@ -39,7 +39,7 @@ final class JournalStateMachine extends BaseStateMachine {
   private final Checkpoints checkpoints;
   private final Listener listener;
   private volatile boolean hasDiverged;
-  private volatile TermOpened lastOpenedTerm = new TermOpened(0, "");
+  private volatile TermOpened lastOpenedTerm = new TermOpened(0, ""); // a leader's first event
 
   JournalStateMachine(Applier applier, Checkpoints checkpoints, Listener listener) {
     this.applier = applier;
@@ -55,7 +55,6 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member was elected and has applied all earlier entries. */
     void onElected();
 
-    /** This member is no longer the leader. */
     void onDeposed();
 
     /** A checkpoint from the leader was installed. Its events bypassed {@link #onApplied}. */

@@ -6,10 +6,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Reads a size of memory: {@code 8g}, {@code 8GB}, {@code 7.6 GiB}. As in Docker's options, all
- * units are powers of 1,024.
- */
+/** Parses a memory size, such as {@code 8g} or {@code 7.6 GiB}. As in Docker, 1k is 1024. */
 public final class SizeText {
   private static final String UNITS = "kmgtp";
   private static final Pattern FORM =

@@ -37,7 +37,7 @@ public final class ImageSteps {
                           Forecast.Action.startNodes(
                               forecast.moves().getOrDefault(step.name(), List.of()))));
     }
-    // A service that mounts one of these images needs it on its nodes too.
+    // A service whose target spec (step.to) mounts one of these images needs it on its nodes too.
     for (ServiceStep step : started.changes().services()) {
       nodes.forEach(
           (image, imageNodes) -> {
@@ -58,7 +58,7 @@ public final class ImageSteps {
         started.spec(), started.labels(), started.changes().withImages(steps));
   }
 
-  /** Returns the image steps that the deployment is still waiting for. */
+  /** Returns the image steps of the rollout that have not finished; none in a rollback. */
   public static List<ImageStep> pending(Deployment deployment) {
     return deployment.hasFailed()
         ? List.of()

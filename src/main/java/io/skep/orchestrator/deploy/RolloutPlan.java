@@ -46,6 +46,7 @@ final class RolloutPlan {
     this.isRollback = deployment.hasFailed();
   }
 
+  /** Each stage waits for those before it. Shared objects are networks, secrets and configs. */
   Plan plan() {
     SwarmView view = rollout.view();
     if (deployment.skipsRollback()
@@ -86,7 +87,7 @@ final class RolloutPlan {
     return failed.isEmpty() && planOrders(volumes.orders()) && awaited.isEmpty();
   }
 
-  /** Plans to stop or start a Compose project's containers; returns whether that is done. */
+  /** Plans to stop or start the Compose containers that are taken over; returns true if done. */
   private boolean planContainers(TakeOverSteps.Phase phase) {
     TakeOverSteps steps = new TakeOverSteps(rollout);
     if (steps.pending(phase).isEmpty()) {
@@ -203,6 +204,7 @@ final class RolloutPlan {
 
   /** Returns a problem if a rollback has re-created the service without its data; else null. */
   private @Nullable String lostData(ServiceStep step) {
+    // A slot's move is the last time that it started on a node without its data (its "home").
     boolean hasMoved =
         isRollback
             && step.action() == Action.CREATE

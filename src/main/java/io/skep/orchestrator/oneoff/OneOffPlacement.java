@@ -33,7 +33,6 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
   /** A null node leaves the choice to the scheduler. */
   record Placed(long slot, @Nullable NodeId node) implements Choice {}
 
-  /** The task cannot run at the moment, for the given reason. */
   record Refused(String why) implements Choice {}
 
   /** Chooses a placement. The slot and the node are null unless the client requested them. */

@@ -52,7 +52,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
 
     /** Whether the node has prepared everything else for the task and waits for its volumes. */
     boolean isWaitingForVolumes() {
-      // A one-off task's container is created earlier, so that its client can attach first.
+      // A skep run task's container is created earlier, so that its client can attach first.
       TaskState creationState =
           OneOff.isOneOff(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
       return task().state() == creationState && !hasContainer();
@@ -80,7 +80,6 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
     return view.node(node).map(Versioned::value);
   }
 
-  /** Whether the node is down or removed. */
   boolean isLost(NodeId node) {
     return node(node).map(Node::isDown).orElse(true);
   }
@@ -107,7 +106,11 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
     return !view.shared().volumes().usersOf(id).contains(grant.task());
   }
 
-  /** Returns when to detach the volume from a lost node; empty if only an operator may do so. */
+  /**
+   * Returns when to detach the volume from a lost node; empty if only an operator may do so. A
+   * volume that needs fencing is detached only if its driver can cut a node off ({@code detaches}).
+   * A swarm that has not adopted the default {@code VOLUME_FENCING} trusts every driver to do that.
+   */
   Optional<Instant> releaseAt(Attachment attachment) {
     Instant since =
         node(attachment.node())

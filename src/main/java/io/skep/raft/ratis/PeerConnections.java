@@ -62,7 +62,6 @@ public final class PeerConnections {
     }
   }
 
-  /** Pings all other members, except those whose previous ping is still pending. */
   private void ping(Iterable<RaftPeer> members) {
     for (var peer : members) {
       if (!peer.getId().equals(server.getId()) && pendingPings.add(peer.getId())) {

@@ -25,6 +25,7 @@ public record Tunnel(
   /** Another node: its address in the tunnel, and its WireGuard endpoint as {@code HOST:PORT}. */
   record Remote(String tunnelAddress, String endpoint) {}
 
+  /** A node's address in the tunnel is derived from its number in the routing mesh. */
   static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, int mtu, boolean keepAlive) {
     int port = OverlayNames.tunnelPort(vxlanPort);
     SortedMap<String, Remote> remotes = new TreeMap<>();

@@ -33,7 +33,7 @@ record GatewayNames(Set<String> names) {
     Set<String> names = new HashSet<>();
     for (NetworkedContainer container : containers) {
       container.gatewayNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
-      String address = container.addresses().get(NetworkEngine.MESH);
+      String address = container.addresses().get(NetworkEngine.MESH); // also the gateway bridge
       if (address != null && !container.gatewayNames().isEmpty()) {
         names.add(ReverseMap.fromAddress(InetAddress.ofLiteral(address)).toString(true));
       }

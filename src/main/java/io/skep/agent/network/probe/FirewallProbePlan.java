@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the test connections for a check of the host's firewalls: the kinds of traffic that the
- * node currently carries, with its own devices, addresses and ports.
+ * node currently carries, with its own devices, addresses and ports. Each {@link End} of a
+ * connection is behind a device, or on the host itself if its device is "".
  */
 final class FirewallProbePlan {
   /** The bridges that connect tasks with published ports. */
@@ -49,8 +50,8 @@ final class FirewallProbePlan {
   private final HostDevices host;
   private final NetworkState state;
   private final Peer self;
-  private final Device clusterDevice;
-  private final Device uplink;
+  private final Device clusterDevice; // has the node's address in the swarm
+  private final Device uplink; // has the default route
   private final List<FirewallProbe> probes = new ArrayList<>();
 
   private FirewallProbePlan(HostDevices host, NetworkState state, Peer self, Device clusterDevice) {
@@ -177,7 +178,7 @@ final class FirewallProbePlan {
   private List<Device> activeBridges() {
     return BRIDGES.stream()
         .flatMap(name -> host.named(name).stream())
-        .filter(bridge -> bridge.connected() && bridge.address(false).isPresent())
+        .filter(bridge -> bridge.connected() && bridge.address(false).isPresent()) // false: IPv4
         .toList();
   }
 

@@ -3,7 +3,7 @@ package io.skep.api.http.message;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts between the lines of a message head and headers. */
+/** Converts between headers and the lines of an HTTP message's head (start line and headers). */
 final class HeadLines {
 
   private HeadLines() {}

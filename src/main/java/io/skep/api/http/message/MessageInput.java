@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the HTTP/1 messages that arrive on a connection, one after the other. */
+/** Reads a connection's HTTP/1 messages in turn. A head is a start line with its headers. */
 public final class MessageInput {
 
   /** The same limit as in Go's HTTP server. */
@@ -118,7 +118,6 @@ public final class MessageInput {
     }
   }
 
-  /** Copies everything up to the end of the peer's stream. */
   public void copyRest(ByteOutput to) throws IOException {
     while (awaitBytes()) {
       take(buffer.remaining(), to);

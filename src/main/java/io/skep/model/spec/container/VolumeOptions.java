@@ -6,7 +6,7 @@ import io.skep.model.json.OmitZero;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a volume mount. */
+/** Options of a volume mount. {@link LogDriver} holds the name and options of any driver. */
 @DockerJson
 public record VolumeOptions(
     @OmitZero boolean noCopy,
