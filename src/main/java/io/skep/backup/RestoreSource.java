@@ -14,15 +14,9 @@ interface RestoreSource {
   /** Encrypts and decrypts the events. */
   PayloadCipher cipher();
 
-  /**
-   * Opens the old swarm's events.
-   *
-   * @param config the complete configuration
-   * @param workDir a directory for temporary files, which must not exist yet
-   */
+  /** Opens the old swarm's events; {@code workDir}, for temporary files, must not exist yet. */
   EventSource events(Config config, Path workDir) throws IOException;
 
-  /** Creates the keys of the restored swarm in its directory. */
   NodeKeys createKeys(Path restoredDir, SecureRandom random) throws IOException;
 
   /** The last log lines of failed tasks, encrypted with the old swarm's cipher. */

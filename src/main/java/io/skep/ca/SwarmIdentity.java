@@ -8,11 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The ID, root CA and join tokens of a swarm. A migration from Docker Swarm creates them before the
- * swarm exists, so that hosts can be given their tokens in advance.
- *
- * @param rootCertificate PEM
- * @param rootKey PEM; a secret, like the tokens
+ * The ID, root CA (in PEM) and join tokens of a swarm; the key and tokens are secret. A migration
+ * from Docker Swarm creates them before the swarm exists, so that hosts can get tokens in advance.
  */
 @DockerJson
 public record SwarmIdentity(
@@ -22,7 +19,6 @@ public record SwarmIdentity(
     String workerToken,
     String managerToken) {
 
-  /** Creates a root CA and tokens for the swarm with this id. */
   public static SwarmIdentity create(String id, Instant now, SecureRandom random) {
     RootCa ca = RootCa.create(now, random);
     return new SwarmIdentity(

@@ -11,12 +11,13 @@ import java.util.function.Supplier;
 
 /**
  * Serializes commands whose outcome depends on other objects of the swarm, such as on a name or a
- * port being free. Thread-safe.
+ * port being free. One instance per leader and Raft term; thread-safe.
  *
- * <p>An entity sees only its own state, and the view is updated after the decision: if two
- * creations checked the view at the same time, both would get the same port. So a command is
- * checked only when no command that could change the result is in progress, against a view that
- * holds all earlier commands. Conflicting commands wait until the view holds the outcome.
+ * <p>An entity sees only its own state, and the view (the state of the whole swarm) is updated
+ * after the decision: if two creations checked the view at the same time, both would get the same
+ * port. So a command is checked only when no command that could change the result is in progress,
+ * against a view that holds all earlier commands. Conflicting commands wait until the view holds
+ * the outcome.
  */
 public final class AdmissionControl {
   private final CommandContext commandContext;
@@ -25,22 +26,13 @@ public final class AdmissionControl {
   /** Set once a write has had an unknown outcome, so that the current view may be behind. */
   private volatile boolean hadUnknownOutcome;
 
-  /**
-   * Creates the admission control of one leader for one term.
-   *
-   * @param maxWaiting how many commands may wait for one lock
-   * @param executor runs the commands that had to wait
-   */
+  /** {@code maxWaiting} commands may wait for each lock; the executor then runs them. */
   public AdmissionControl(CommandContext commandContext, int maxWaiting, Executor executor) {
     this.commandContext = commandContext;
     this.commandLocks = new CommandLocks(maxWaiting, executor);
   }
 
-  /**
-   * Checks the rule, and passes the command on to the entity if the rule allows it.
-   *
-   * @param send sends the command to its entity; completes once the view holds the outcome
-   */
+  /** Calls {@code send} if the rule allows. It must complete once the view holds the outcome. */
   public CompletableFuture<CommandResult> decide(
       AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> send) {
     return rule.locks().isEmpty()

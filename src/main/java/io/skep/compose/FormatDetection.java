@@ -85,7 +85,7 @@ public final class FormatDetection {
         .map("deploy."::concat);
   }
 
-  /** Whether all are data labels that Skep itself suggests, which must not change the format. */
+  /** Whether all are volume labels that Skep itself suggests, which must not change the format. */
   static boolean areDataLabels(Collection<String> labels) {
     return !labels.isEmpty()
         && Set.of(DataHosts.LABEL, DataPolicy.LABEL, DataPolicy.SHARE_LABEL, AnonymousVolumes.LABEL)

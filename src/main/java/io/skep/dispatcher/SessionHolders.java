@@ -14,7 +14,6 @@ import java.util.Map;
  * thread-safe.
  */
 public final class SessionHolders {
-  /** The decision about a new session. */
   public enum Outcome {
     /** The new session replaces the current one, if there is any. */
     ACCEPTED,
@@ -36,11 +35,7 @@ public final class SessionHolders {
     this.self = self;
   }
 
-  /**
-   * Decides about a new session from this IP address.
-   *
-   * @param silenceTimeout the time without frames after which a dead session would have been closed
-   */
+  /** Decides about a new session from this IP; a dead one closes after {@code silenceTimeout}. */
   Outcome decide(NodeId id, Node node, String address, Duration silenceTimeout, long now) {
     if (isKnownClone(node, address)) {
       return Outcome.DUPLICATE;

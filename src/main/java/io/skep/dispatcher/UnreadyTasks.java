@@ -25,10 +25,7 @@ final class UnreadyTasks {
             .noneMatch(id -> view.task(id).orElseThrow().value().isServing());
   }
 
-  /**
-   * Returns the unready tasks for which {@link #servesAsFallback} may flip as the given tasks
-   * change.
-   */
+  /** Returns the tasks whose {@link #servesAsFallback} may flip as the given tasks change. */
   static List<TaskId> affectedBy(SwarmView before, SwarmView after, Collection<TaskId> changed) {
     return changed.stream()
         .flatMap(id -> Stream.concat(before.task(id).stream(), after.task(id).stream()))

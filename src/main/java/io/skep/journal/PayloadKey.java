@@ -1,8 +1,8 @@
 package io.skep.journal;
 
 /**
- * The key that encrypts payloads. All managers of a swarm share it, so that each can read what
- * another has written.
+ * The key that encrypts the payloads of events. All managers of a swarm share it, so that each can
+ * read what another has written.
  */
 public final class PayloadKey {
   public static final int BYTES = 32;
@@ -13,7 +13,6 @@ public final class PayloadKey {
     this.bytes = bytes;
   }
 
-  /** Creates a key from 32 bytes, which are copied. */
   public static PayloadKey of(byte[] bytes) {
     if (bytes.length != BYTES) {
       throw new IllegalArgumentException(

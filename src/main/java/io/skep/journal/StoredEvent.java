@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A committed event with its index in the log.
  *
  * <p>The payload is decrypted and deserialized when it is first requested. History retention may
- * have removed the payload and left only its SHA-256; the event is then called "emptied".
+ * have erased the payload and left only its SHA-256.
  */
 public final class StoredEvent {
   private final long index;
@@ -26,15 +26,10 @@ public final class StoredEvent {
   private final Supplier<byte[]> bytes;
   private final Function<StoredEvent, Object> decoder;
   private final byte @Nullable [] removedDigest;
-  private final EventPlace place;
+  private final EventPlace place; // relative to the archived part of the log
   private volatile @Nullable Object payload;
 
-  /**
-   * Creates an event with a serialized payload.
-   *
-   * @param bytes returns the serialized payload, decrypted at each call
-   * @param decoder deserializes the payload
-   */
+  /** {@code bytes} decrypts the serialized payload at each call; {@code decoder} parses it. */
   public StoredEvent(
       long index,
       long term,
@@ -102,7 +97,6 @@ public final class StoredEvent {
         place);
   }
 
-  /** Returns a copy with another position relative to the archived part of the log. */
   public StoredEvent withPlace(EventPlace other) {
     return new StoredEvent(
         index,
@@ -157,7 +151,6 @@ public final class StoredEvent {
     return writtenAt;
   }
 
-  /** The entity that the event belongs to. */
   public String persistenceId() {
     return persistenceId;
   }
@@ -187,11 +180,7 @@ public final class StoredEvent {
     return removedDigest != null;
   }
 
-  /**
-   * The SHA-256 of the serialized payload, also if it was removed.
-   *
-   * @throws EventUnreadableException if the key is wrong or the bytes were changed
-   */
+  /** The SHA-256 of the serialized payload, even if erased. May throw like {@link #bytes}. */
   public byte[] digest() {
     var cached = removedDigest;
     return cached == null ? Sha256.of(bytes()) : cached.clone();
@@ -200,15 +189,14 @@ public final class StoredEvent {
   /**
    * The serialized payload, decrypted at each call.
    *
-   * @throws EventUnreadableException if the key is wrong, the bytes were changed, or the retention
-   *     has removed them
+   * @throws EventUnreadableException if it is erased or corrupt, or the key is wrong
    */
   public byte[] bytes() {
     return bytes.get();
   }
 
   /**
-   * The deserialized event; an {@link EmptiedEvent} if the retention has removed it.
+   * The deserialized event; the placeholder {@link EmptiedEvent} if the payload is erased.
    *
    * @throws EventUnreadableException if this version has no serializer for it
    */

@@ -66,12 +66,7 @@ final class VolumeCaller {
     this.confirmLeadership = confirmLeadership;
   }
 
-  /**
-   * Creates the actor.
-   *
-   * @param confirmLeadership confirms the leadership with the other managers; yields the length of
-   *     the log, or empty if this manager is not the leader
-   */
+  /** {@code confirmLeadership} yields the last log index; empty if this manager is no leader. */
   static Behavior<Message> create(
       Term term,
       VolumeDrivers drivers,
@@ -141,7 +136,7 @@ final class VolumeCaller {
 
   private VolumeLoop.Result execute(SwarmView view, VolumeCall call, long deadline) {
     DriverRequest request = DriverRequest.of(view, call, term.decrypter());
-    NodeId node = call.asked();
+    NodeId node = call.asked(); // whose driver is called; null for the leader's
     Optional<VolumeEvent> outcome =
         node != null
             ? join(agents.ask(node, request.nodeRequest(), REPLY_TIMEOUT)).flatMap(request::outcome)

@@ -63,8 +63,8 @@ public final class SpecDrift {
   }
 
   /**
-   * Whether the task must be hidden from a waiting client. With a running canary in every slot, the
-   * Docker CLI would wrongly report that the update has converged.
+   * Whether the canary task must not be listed as up to date. With a running canary in every slot,
+   * the Docker CLI would wrongly report that the update has converged.
    */
   public static boolean wouldLookConverged(Service service, Task task) {
     return service.isCanary(task.revision())

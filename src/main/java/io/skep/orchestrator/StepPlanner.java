@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the successive plans of one service in a {@link Forecast}. Uses a {@link
- * IncrementalPlanner} where possible, so that the cost of a step does not depend on the number of
- * slots. Not thread-safe.
+ * Computes the successive plans of one service in a {@link Forecast}, a simulation of a change.
+ * Uses an {@link IncrementalPlanner} where possible, so that the cost of a step does not depend on
+ * the number of replicas. Not thread-safe.
  */
 class StepPlanner {
   private final ServiceId id;

@@ -5,11 +5,7 @@ import java.util.List;
 
 /** A connection that carries whole messages. One thread may read while another writes. */
 public interface MessageChannel {
-  /**
-   * Blocks until the next message arrives.
-   *
-   * @throws java.io.EOFException if the other end has closed the connection
-   */
+  /** Blocks for the next message; throws {@code EOFException} if the other end has closed. */
   byte[] read(int maxBytes) throws IOException;
 
   /** Sends messages. Blocks while the other end does not read. */

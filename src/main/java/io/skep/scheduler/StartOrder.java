@@ -40,7 +40,7 @@ final class StartOrder {
         .flatMap(List::stream)
         .filter(name -> view.serviceNamed(name).filter(this::isUp).isEmpty())
         .findFirst()
-        .filter(_ -> view.allows(Feature.START_AFTER))
+        .filter(_ -> view.allows(Feature.START_AFTER)) // not until the swarm is upgraded
         .filter(_ -> tasks(id).stream().noneMatch(task -> task.state().isAfter(TaskState.PENDING)));
   }
 

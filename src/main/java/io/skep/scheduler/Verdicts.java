@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Builds a {@link Verdict} for each node: whether it can run a group's tasks, and its rank. */
+/**
+ * Builds a {@link Verdict} for each node: whether it can run a group of equal tasks, and its rank.
+ * A branch is the set of nodes that share the values of the spread preferences' labels.
+ */
 final class Verdicts {
   private final Collection<NodeInfo> nodes;
   private final TaskGroup group;
@@ -41,10 +44,7 @@ final class Verdicts {
     return preferences.stream().map(label -> label.value(node)).toList();
   }
 
-  /**
-   * Returns the verdicts in the order in which the scheduler prefers the nodes: suitable nodes
-   * first, then by the branches of the spread preferences, then by the ranking.
-   */
+  /** Returns the verdicts by preference: suitable nodes first, then by branch, then by rank. */
   List<Verdict> inOrder(Comparator<NodeInfo> rank) {
     record NodeVerdict(NodeInfo node, Verdict verdict) {}
     return nodes.stream()

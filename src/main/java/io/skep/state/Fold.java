@@ -43,8 +43,12 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * Computes the next view from a view and an event. Uses the entities' own deciders (their state
- * machines), so that the view and the entities always agree.
+ * Computes the next view (the state of the swarm) from a view and an event. Uses the entities' own
+ * deciders (their state machines), so that the view and the entities always agree.
+ *
+ * <p>The horizon is the point in the log from which the history is complete. Earlier events may be
+ * emptied (their content is erased), or archived: of those, the log retains only some, with (KEPT)
+ * or without (DETACHED) the earlier events of their entity.
  */
 final class Fold {
   private static final ClusterDecider CLUSTER = new ClusterDecider();
@@ -52,7 +56,7 @@ final class Fold {
   private Fold() {}
 
   static SwarmView apply(SwarmView before, LoggedEvent logged) {
-    if (logged.isJump()) {
+    if (logged.isJump()) { // the placeholder for all archived events
       return logged.archivedState().orElseThrow().view();
     }
     return switch (logged.place()) {
@@ -75,6 +79,7 @@ final class Fold {
             : VolumeRecordFold.afterEvent(
                 view, DataHomes.afterEvent(view, applyToEntity(view, logged), logged), logged);
     next = Volumes.updateUsers(view, next, logged);
+    // The event at the horizon carries the state that the remaining events cannot rebuild.
     return logged.derived() == null ? next : DerivedStates.restore(next, logged.derived());
   }
 
@@ -106,6 +111,7 @@ final class Fold {
       case ACCESS ->
           view.withPolicy(
               logged.index(), new PolicyDecider().apply(view.policy(), (AccessEvent) event, meta));
+      // VolumeRecordFold applies DATA (about local volumes); the others change no state.
       case DATA, REQUEST, REFUSAL, EXEC, TERM -> view.withIndex(logged.index());
     };
   }

@@ -69,7 +69,7 @@ public record Subnet(
     return taken;
   }
 
-  /** Allocates the next free address, ignoring the reuse delay; returns null if none is free. */
+  /** As early releases did, allocates the next free address without a reuse delay; else null. */
   @Nullable Subnet allocateLegacy() {
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
       at = successor(at);

@@ -87,8 +87,8 @@ public record Volumes(
   }
 
   /**
-   * Returns the key under which a task's slot gets the same volume of a group again. Returns empty
-   * for jobs and removed services, whose slots keep no volume.
+   * Returns the key under which a task's slot gets the same volume of a volume group again. Returns
+   * empty for jobs and removed services, whose slots keep no volume.
    */
   public Optional<Keeper> keeper(SwarmView view, Task task, String target) {
     NodeId node = task.nodeId();
@@ -122,7 +122,7 @@ public record Volumes(
   }
 
   /**
-   * Returns the hosts that may have attached a volume since this view, as after a restore. Returns
+   * Returns the hosts that may have attached a volume since this state, as after a restore. Returns
    * none if the volume needs no fencing, was never created or is being deleted.
    */
   public static List<Attachment.Host> possiblyAttachedHosts(SwarmView view, Volume volume) {
@@ -162,7 +162,7 @@ public record Volumes(
             .or(
                 () ->
                     Spelling.suggest(name, new TreeSet<>(names))
-                        .filter(_ -> view.policy().ca() == null))
+                        .filter(_ -> view.policy().ca() == null)) // access control is off
             .map(other -> " (did you mean " + other + "?)")
             .orElse("");
   }

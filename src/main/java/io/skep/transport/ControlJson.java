@@ -17,8 +17,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads and writes the JSON bodies of the control port. Unknown fields are ignored, since the peer
- * may run another version.
+ * Reads and writes the JSON bodies of the port on which nodes call each other. Unknown fields are
+ * ignored, since the peer may run another version.
  */
 public final class ControlJson {
   /** Strings may have any length, because {@link ControlSettings#maxBody} limits the body. */
@@ -56,12 +56,10 @@ public final class ControlJson {
     throw new ControlException(400, "null (expected: a " + type.getSimpleName() + ")");
   }
 
-  /** A response body with this value. */
   public static HttpEntity.Strict entity(Object value) {
     return HttpEntities.create(ContentTypes.APPLICATION_JSON, write(value));
   }
 
-  /** A response with status 200 and this value. */
   public static HttpResponse ok(Object value) {
     return HttpResponse.create().withEntity(entity(value));
   }

@@ -28,6 +28,7 @@ public record SharedContainers(Engine engine) {
 
   private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
 
+  /** Returns the options in the task's labels, provided that the leader has authorized them. */
   private static Map<ContainerOption, String> declaredOptions(AssignedTask task) {
     return task.dependencies().options() ? ContainerOption.of(task.spec()) : Map.of();
   }
@@ -154,6 +155,7 @@ public record SharedContainers(Engine engine) {
     return engine
         .list(Map.of(TaskLabels.SERVICE_NAME, service, TaskLabels.NODE_ID, task.nodeId().value()))
         .stream()
+        // Checks the name too, because docker commit copies a task's labels to an image.
         .filter(each -> each.name().equals(each.label(TaskLabels.TASK_NAME)))
         .filter(each -> each.running() || option == ContainerOption.VOLUMES_FROM)
         .min(Comparator.comparing(each -> !each.running()))

@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
  * not start on a volume that has lost its files, nor while another instance of the same program
  * writes to the volume. Also reports the state of volumes to the leader.
  *
- * <p>A volume is marked by storing an ID beside its data. It is sealed when seen with files while
- * idle, so that finding it empty later means data loss. Thread-safe. Methods block, and throw
- * {@link EngineException} if a retry may help.
+ * <p>A volume is marked by storing an ID beside its data. The marker also says whether the volume
+ * had files while idle, so that finding it empty later means data loss. A volume is "claimed" while
+ * it is being moved to another node. Thread-safe. Methods block, and throw {@link EngineException}
+ * if a retry may help.
  */
 public final class VolumeGate {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeGate.class);
@@ -186,6 +187,7 @@ public final class VolumeGate {
                       .filter(each -> each.writes(volume.name()))
                       .map(each -> withImageDefaults(each.container())))
               .filter(each -> !each.container().equals(request.container().container()))
+              // Conflicts on a WATCHED volume are reported, but block no container.
               .filter(_ -> volume.sharing() != ExpectedVolume.Sharing.WATCHED)
               .filter(each -> conflicts(withImageDefaults(request.container()), each, volume))
               .findFirst();
@@ -196,7 +198,7 @@ public final class VolumeGate {
     return Optional.empty();
   }
 
-  /** Marks and unseals a task's writable volumes, except lost ones that a service needs. */
+  /** Marks a task's writable volumes, clearing filledWhileIdle; skips lost ones still needed. */
   private void markForTask(Request request) throws IOException {
     for (String name : new TreeSet<>(request.mounts().keySet())) {
       ExpectedVolume volume =

@@ -26,9 +26,10 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * The main class of the stand-in, the process that runs while the daemon is down. Serves the DNS
- * records that the daemon left, and watches its {@link WatchedTasks}, until the next daemon stops
- * it. Exits on its own once the host has no overlay networks and none of those containers.
+ * The main class of the stand-in, the process that runs while the Skep daemon is down. Serves the
+ * DNS records that the daemon left, and answers other nodes' probes about this node's tasks, until
+ * the next daemon stops it. Exits on its own once the host has no overlay networks and none of
+ * those containers.
  */
 public final class StandInNameServer {
   private static final long POLL_INTERVAL_MILLIS = 10_000;
@@ -54,7 +55,7 @@ public final class StandInNameServer {
       throws IOException, InterruptedException {
     NameRecords records = NameRecords.read(StandIn.RECORDS_FILE);
     try (NameServer server = new NameServer(Duration.ZERO);
-        InnerResolvers resolvers = new InnerResolvers()) {
+        InnerResolvers resolvers = new InnerResolvers()) { // a DNS server in each container
       DnsData dnsData = records.toDnsData();
       server.update(dnsData);
       server.listenAtGateways(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
@@ -69,7 +70,7 @@ public final class StandInNameServer {
         Thread.sleep(POLL_INTERVAL_MILLIS);
       }
     }
-    GatewayReconciler.removeAll(Links.read(0));
+    GatewayReconciler.removeAll(Links.read(0)); // 0: this process's network namespace
     GatewayNamespace.destroy();
   }
 

@@ -64,7 +64,10 @@ public sealed interface AgentEvent extends AgentMessage {
     DONE
   }
 
-  /** Timers of the agent. */
+  /**
+   * Timers of the agent. RESEND repeats unacknowledged messages; ENGINE_GRACE_EXPIRED fires when
+   * the Docker Engine has been down for too long.
+   */
   enum Tick implements AgentEvent {
     HEARTBEAT,
     CHECK_HOST,

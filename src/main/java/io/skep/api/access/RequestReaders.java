@@ -104,7 +104,7 @@ final class RequestReaders {
     if (rule.scope() == Scope.OBJECT
         || rule.scope() == Scope.DEPLOYMENT
         || rule.kind() == Kind.ACCESS) {
-      request.body(); // Before taking the view, because a client can delay its body.
+      request.body(); // Receive it before reading the swarm state, as a client can delay it.
     }
     SwarmView view = swarm.view().current();
     String nameOrId = rule.objectName(request.target());
@@ -115,6 +115,7 @@ final class RequestReaders {
   /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
   static RequestActions plain(RequestContext context) throws IOException {
     return switch (context.rule().scope()) {
+      // Open to the client, or checked and filtered elsewhere.
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
       case ALL -> context.onAll().describedAs(context.request().target().rawQuery());
       case OBJECT ->

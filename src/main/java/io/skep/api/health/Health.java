@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * Checks all components that this node depends on, and describes what is wrong and what to do. It
- * sends real requests to them, because a dead engine or a lost majority shows only when it is used.
+ * sends real requests, because a dead Docker Engine or a lost majority shows only when it is used.
  */
 public final class Health {
   public static final String OK = ComponentHealth.OK;
@@ -53,12 +53,7 @@ public final class Health {
   private final EngineProxy engineProxy;
   private final Supplier<Map<String, String>> internalStatus;
 
-  /**
-   * Creates the checks for this daemon.
-   *
-   * @param internalStatus the status of the daemon's internal components by name: {@link #OK} or a
-   *     description
-   */
+  /** {@code internalStatus} maps this daemon's components to {@link #OK} or their problem. */
   public Health(
       SwarmLifecycle lifecycle,
       EngineProxy engineProxy,
@@ -80,10 +75,7 @@ public final class Health {
     return statuses;
   }
 
-  /**
-   * The current status of each component: {@link #OK} or a description. Takes at most ten seconds;
-   * never fails.
-   */
+  /** Returns {@link #OK} or a problem for each component, within ten seconds. Never fails. */
   public CompletionStage<SortedMap<String, String>> checkComponents() {
     SortedMap<String, String> statuses = knownStatuses();
     statuses.put("api", OK);

@@ -60,6 +60,7 @@ public final class Verdicts {
     return !rights.allows(new Action(Verb.READ, Kind.NODE))
         ? List.of()
         : view.nodes().entrySet().stream()
+            // The task count (0) only matters for a draining node, which needs no attention.
             .map(each -> Map.entry(each.getKey(), HealthVerdict.ofNode(each.getValue().value(), 0)))
             .filter(each -> each.getValue().needsAttention())
             .map(each -> Map.entry(PlainText.line(names.apply(each.getKey())), each.getValue()))

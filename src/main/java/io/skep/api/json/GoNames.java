@@ -28,10 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Go's names for the types of the records in {@code spec}, which appear in the error messages of
- * Go's decoder.
- */
+/** The Go names of the spec records' types, which Docker's JSON decoding errors mention. */
 final class GoNames {
   private static final Map<Class<?>, String> TYPES =
       Map.ofEntries(
@@ -107,7 +104,6 @@ final class GoNames {
     return known == null ? "swarm." + record.getSimpleName() : known;
   }
 
-  /** The Go type of a record, without its package. */
   static String struct(Class<?> record) {
     String name = of(record);
     return name.substring(name.indexOf('.') + 1);

@@ -33,16 +33,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal requests ("orders") for a one-off task that the client's manager sends to the
- * leader: create the task, set its desired state, renew its lease. The client's manager chooses the
- * task's ID, so that each request can be retried with a new leader.
+ * The internal requests for a one-off task that the client's manager sends to the leader: create
+ * the task, set its desired state, renew its lease. The client's manager chooses the task's ID, so
+ * that each request can be retried with a new leader.
  */
 public final class RunLeaderRequests {
   private static final String CREATE = InternalRequest.PATH_PREFIX + "run/create";
   private static final String DESIRE = InternalRequest.PATH_PREFIX + "run/desire";
   private static final String RENEW = InternalRequest.PATH_PREFIX + "run/renew";
 
-  /** The task, and the client request that all of the task's events name as their cause. */
+  /** The task, and the client request (with any second user's approval) that causes its events. */
   record Run(TaskId task, String principal, String cause, @Nullable Approved approved) {
     static Run of(TaskId task, Meta meta) {
       return new Run(task, meta.principal().toString(), meta.cause().value(), meta.approved());

@@ -35,7 +35,7 @@ import org.pcollections.HashTreePMap;
 
 /** Collects the markers on a usage chart: the deploys and task failures since the chart's start. */
 final class ChartMarks {
-  /** Applies to each kind separately, so that a crash loop cannot hide the deploy behind it. */
+  /** For each kind separately, so that a crash loop cannot hide the deploy that caused it. */
   private static final int MAX_MARKS = 300;
 
   private final SwarmView view;
@@ -49,9 +49,8 @@ final class ChartMarks {
   }
 
   /**
-   * Marks a service's spec changes and task failures. Failures of tasks that are already deleted
-   * come from the restart history, except for a periodic service, whose restarts are mostly not
-   * failures.
+   * Marks a service's spec changes and task failures. Failures of deleted tasks come from the
+   * restart history, unless the restart policy reruns completed tasks, which is no failure.
    */
   ChartMarks markService(ServiceId id, EntityEvents events) {
     markDeploys(events);

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of the archive: an age-encrypted export of the events with indexes {@code first} to {@code
- * last}. Its name is {@code FIRST-LAST-TIME-ROOT.age}, so forked histories never share a name.
+ * A piece is one file of the event archive: an age-encrypted export of a range of events. Its name
+ * is {@code FIRST-LAST-TIME-ROOT.age}, so forked histories never share a name.
  *
  * @param time when its last event was written, rounded up to a second
  * @param root the first eight hex digits of the log's Merkle root at that event

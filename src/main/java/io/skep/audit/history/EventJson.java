@@ -20,7 +20,7 @@ import io.skep.model.SealedBytes;
 import io.skep.state.LoggedEvent;
 import java.io.IOException;
 
-/** Converts events to JSON for the audit trail; secrets are omitted. */
+/** Converts events to JSON for the audit trail; encrypted ("sealed") values are masked. */
 public final class EventJson {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -40,7 +40,7 @@ public final class EventJson {
 
   private EventJson() {}
 
-  /** Mix-in that omits the state snapshots in retention events, which are large and internal. */
+  /** Mix-in that omits the state snapshots in history-pruning events: large and internal. */
   @JsonIgnoreProperties({"derived", "part"})
   private interface WithoutState {}
 
@@ -95,7 +95,6 @@ public final class EventJson {
     return MAPPER.copy();
   }
 
-  /** Converts a value that is part of an event. */
   public static JsonNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }

@@ -24,7 +24,7 @@ public final class EventVisibility {
   private final HistoryVisibility sight;
   private final boolean isUnrestricted;
   private final Function<String, EntityEvents> entities;
-  private final EventTopics topics;
+  private final EventTopics topics; // an event's kind, labels and owner, for access checks
 
   /** {@code entities} returns an entity's events by its persistence id. */
   public EventVisibility(HistoryVisibility sight, Function<String, EntityEvents> entities) {
@@ -84,17 +84,15 @@ public final class EventVisibility {
     return event.with(new Recorded<>(event.recorded().meta(), redacted));
   }
 
-  /** Returns a view with only what the client may read. Events must not be applied to it. */
+  /** Returns the swarm state with only what the client may read. Do not apply events to it. */
   public SwarmView readableView(SwarmView all) {
     return ReadableViews.of(all, sight);
   }
 
   /**
-   * Returns the state against which to describe a visible event. If the event made a service
-   * visible to the client, the old spec is hidden, so that the description lists only the new
-   * labels.
-   *
-   * @param before the unfiltered state before the event
+   * Filters the state before a visible event, against which the event is described. If the event
+   * made a service visible to the client, the old spec is hidden, so that the description lists
+   * only the new labels.
    */
   public SwarmView baselineFor(SwarmView before, LoggedEvent event) {
     if (isUnrestricted || event.kind() != EntityKind.SERVICE || canSeeBeforeAndAfter(event)) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Selects the events that are delivered to a subscriber. Excludes events whose content was removed,
+ * Selects the events that are delivered to a subscriber. Excludes events whose content was erased,
  * and events about subscriptions, because each acknowledgement would otherwise cause another event
  * to acknowledge.
  */
@@ -30,6 +30,7 @@ public final class SubscribedEvents implements Predicate<LoggedEvent> {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                // only events that clients caused directly
                 selection.commands() ? EventFilter.Category.COMMANDS : EventFilter.Category.ALL),
             history);
   }

@@ -74,6 +74,7 @@ public final class WaitReport {
     for (MoveId each : moves.newest()) {
       Move move = moves.get(each).orElseThrow().value();
       for (MoveSpec.Part part : move.spec().parts()) {
+        // part() is the index of the part (group of volumes) that is moving now.
         boolean hasMoved = move.spec().parts().indexOf(part) < move.part();
         List<MoveSpec.Use> uses =
             part.uses().stream().filter(use -> use.service().equals(name)).toList();
@@ -95,6 +96,7 @@ public final class WaitReport {
     return "";
   }
 
+  /** Whether the slot's volumes are on this host; their "home" is the node that has them. */
   private static boolean hasDataOn(SwarmView view, MoveSpec.Use use, MoveSpec.Host host) {
     return view
         .shared()

@@ -62,7 +62,6 @@ public final class SignerKey {
     return text + "\n" + sign(text) + "\n";
   }
 
-  /** Returns the signature line for a text. */
   String sign(String text) {
     try {
       Signature signer = Signature.getInstance("Ed25519");
@@ -83,9 +82,8 @@ public final class SignerKey {
     }
   }
 
-  /** Omits the private key. */
   @Override
   public String toString() {
-    return verifier.toString();
+    return verifier.toString(); // never the private key
   }
 }

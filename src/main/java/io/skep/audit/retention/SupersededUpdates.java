@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds superseded updates of existing services: scheduled job runs and automatic scalings whose
- * next event is of the same kind. The service's state does not depend on them. The last of each
- * series stays, and with it the revision that a rollback returns to. Updates that are not marked
- * {@link Automatic} stay too, because later revisions are counted from them.
+ * Finds superseded updates of existing services, whose content the history retention may erase:
+ * scheduled job runs and automatic scalings whose next event is of the same kind. The service's
+ * state does not depend on them. The last of each series stays, and with it the revision that a
+ * rollback returns to. Updates that are not marked {@link Automatic} stay too, because later
+ * revisions are counted from them.
  */
 final class SupersededUpdates {
   private final EventLog log;
@@ -33,7 +34,7 @@ final class SupersededUpdates {
     this.log = log;
   }
 
-  /** Adds an existing service's next event, which an interrupted pass may have emptied. */
+  /** Adds an existing service's next event, which an interrupted pass may have erased already. */
   void add(StoredEvent event) {
     String service = event.persistenceId();
     Optional<Update> current = asUpdate(event);
@@ -58,12 +59,12 @@ final class SupersededUpdates {
     return superseded;
   }
 
-  /** Returns the preceding run or scaling, which an earlier pass kept as the then latest. */
+  /** Returns the preceding run or scaling, which an earlier pass kept because it was the latest. */
   private Optional<Update> previousUpdate(StoredEvent event) {
     long sequenceNr = event.sequenceNr() - 1;
     return log.streamEntity(event.persistenceId(), sequenceNr, sequenceNr)
         .findFirst()
-        // Read from the log, which is emptied after the entity's rows.
+        // Reread by index: the entity's own copy of an event is erased before the log's.
         .flatMap(earlier -> log.get(earlier.index()))
         .flatMap(SupersededUpdates::asUpdate);
   }

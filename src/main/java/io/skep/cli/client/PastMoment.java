@@ -19,7 +19,6 @@ public final class PastMoment {
   /** Repeats {@link io.skep.api.http.AsOf#HEADER}, so that commands need not load API classes. */
   public static final String HEADER = "X-Skep-As-Of";
 
-  /** The accepted forms, for an option's help text. */
   public static final String FORMS =
       "a time ('2026-01-31 10:00:00', 'yesterday 14:00'), a duration ago (10m, '2 hours ago') or"
           + " an event's index";

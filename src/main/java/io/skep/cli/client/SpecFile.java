@@ -22,10 +22,8 @@ public final class SpecFile {
   private SpecFile() {}
 
   /**
-   * Returns the spec. An unknown key that looks like a typo of a known one is refused. Any other
-   * unknown key only causes a warning, because it may come from a later Docker release.
-   *
-   * @throws CommandFailed with the file's name and the problem
+   * Returns the spec, or throws {@link CommandFailed}. An unknown key that looks like a typo is
+   * refused. Any other only causes a warning, because it may come from a later Docker release.
    */
   public static ObjectNode read(Path file, PrintWriter warnings) {
     JsonNode json = parse(file);

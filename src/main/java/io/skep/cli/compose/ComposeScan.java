@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class ComposeScan {
   private static final Pattern VARIABLE = Pattern.compile("\\$(\\{[^}]*}+|\\w+)");
   private static final Pattern NESTED_VARIABLE = Pattern.compile("\\$\\{[^}\"]*\\$[{\\w]");
-  private static final Pattern INTERPRETED_LINE =
+  private static final Pattern INTERPRETED_LINE = // an env line with quotes, variables or spaces
       Pattern.compile("\\s*[^#=\\s][^=]*=([\\s\"'].*|.*(\\$|\\s#).*|.*\\s)");
 
   private final Map<Path, String> texts = new LinkedHashMap<>();
@@ -37,7 +37,7 @@ final class ComposeScan {
   private final Map<String, JsonNode> volumes = new TreeMap<>();
   private final Map<String, List<Path>> includedEnv = new HashMap<>();
 
-  /** The format, project name and Docker context as written in the files; empty if absent. */
+  /** The rules (Compose's or Swarm's), project name and Docker context in the files, or empty. */
   private String declaredFormat = "";
 
   private String declaredName = "";
@@ -71,12 +71,11 @@ final class ComposeScan {
     return needsCompose;
   }
 
-  /** Returns the keys that {@code docker stack config} silently drops. */
   Set<String> droppedByStackConfig() {
     return droppedByStackConfig;
   }
 
-  /** Locates the first line of each {@code env_file} that only Compose would interpret. */
+  /** Returns "line N of FILE" for each env file's first line that only Compose interprets. */
   Set<String> complexEnvLines() {
     return complexEnvLines;
   }

@@ -77,6 +77,7 @@ final class StackPlanText {
     return service.path("action").asText().equals("keep");
   }
 
+  /** Prints the steps other than services that come before, or after, the services. */
   private static void printObjects(PrintWriter out, JsonNode plan, boolean removed) {
     for (JsonNode object : plan.path("objects")) {
       String action = object.path("action").asText();
@@ -111,6 +112,7 @@ final class StackPlanText {
     } else if (operation.isEmpty()) {
       service.path("differences").forEach(each -> details.add(each.path("text").asText()));
     }
+    // "moves" are the predicted starts and stops of tasks.
     String taskChanges =
         Stream.of("start", "stop")
             .flatMap(kind -> describeTaskChanges(service, kind).stream())

@@ -6,7 +6,6 @@ import io.skep.cli.client.CommandFailed;
 public final class NoLeaderHint {
   private NoLeaderHint() {}
 
-  /** Appends the hint if the failure is about a missing leader. */
   public static CommandFailed addTo(CommandFailed failure) {
     String message = String.valueOf(failure.getMessage());
     return message.contains("does not have a leader")

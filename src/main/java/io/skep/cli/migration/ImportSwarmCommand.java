@@ -90,7 +90,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
     }
     try (ApiClient skep = options.connect()) {
       if (consent.needsPreview(ScriptBehavior.PREVIEWS)) {
-        ArrayNode plan = prepare(skep).run(false);
+        ArrayNode plan = prepare(skep).run(false); // a dry run
         table(plan).print(consent.previewWriter());
         if (!consent.isGiven("Import?", ScriptBehavior.PREVIEWS)) {
           options.print(spec, plan, _ -> {});

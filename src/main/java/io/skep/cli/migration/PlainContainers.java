@@ -21,10 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The containers of a host that are not swarm tasks. They keep running through a migration from
- * Docker Swarm, but must be reconnected to the swarm's networks after their host leaves.
- *
- * @param api the engine's API, or Skep's to connect containers to Skep's networks
+ * A host's containers that are not swarm tasks. They keep running through a migration from Docker
+ * Swarm, but must be reconnected to the swarm's networks after their host leaves. {@code api} is
+ * the Docker Engine's, or Skep's to connect containers to Skep's networks.
  */
 record PlainContainers(ApiClient api) {
   static final String TASK_ID_LABEL = "com.docker.swarm.task.id";

@@ -11,6 +11,7 @@ import java.util.List;
 
 /** Makes this host's Skep daemon create, join or leave the new swarm during a migration. */
 record SkepMembership(ApiClient api, Progress progress) {
+  // How long to poll; each poll returns what is still awaited, or an empty list when done.
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   static boolean isSkep(ApiClient api) {

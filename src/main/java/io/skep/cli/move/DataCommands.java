@@ -124,6 +124,7 @@ public final class DataCommands {
       for (JsonNode move : response.path("moves")) {
         for (int i = 0; i < move.path("parts").size(); i++) {
           JsonNode part = move.path("parts").path(i);
+          // A move's parts (groups of volumes) run in turn; "part" is the index of the current one.
           int order = Integer.compare(i, move.path("part").asInt());
           boolean moved = part.path("moved").asBoolean();
           boolean failed = !move.path("problem").asText().isEmpty();

@@ -143,11 +143,12 @@ public final class DrainCommand implements Callable<Integer> {
           "nothing was changed, as %s cannot move; --leave-data drains without those data"
               .formatted(MoveClient.refusedSlots(plan)));
     }
-    return plan.findValue("to") == null ? null : plan;
+    return plan.findValue("to") == null ? null : plan; // "to" is a target node
   }
 
   /** Prints the plan, and returns whether to carry it out. */
   private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode movePlan) {
+    // A script needs --yes to move data, and with the default DRAIN_CONSENT to cause an outage.
     ScriptBehavior scriptMode =
         movePlan != null || (!detach && causesOutage(plan) && api.hasDefault(Default.DRAIN_CONSENT))
             ? ScriptBehavior.ASKS_OR_FAILS
@@ -173,7 +174,7 @@ public final class DrainCommand implements Callable<Integer> {
     return consent.isGiven("Drain?", scriptMode);
   }
 
-  /** Whether a service would go down. A script then needs consent before anything stops. */
+  /** Whether a service would go down, other than one that is set to wait for its data's node. */
   private static boolean causesOutage(JsonNode plan) {
     return plan.path("services")
         .valueStream()
@@ -241,7 +242,7 @@ public final class DrainCommand implements Callable<Integer> {
     if (progress.path("state").asText().equals("none")) {
       throw new CommandFailed("the drain of " + name + " was cancelled");
     }
-    if (!progress.path("clean").asBoolean()) {
+    if (!progress.path("clean").asBoolean()) { // a task hit the deadline or has no replacement
       throw new CommandFailed(
           name
               + " is drained, but "

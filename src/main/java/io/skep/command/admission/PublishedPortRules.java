@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * share ports that are published in host mode.
  */
 final class PublishedPortRules {
+  // commands share a lock if they use the same mode
   private static final String EXPLICIT_PORT_MODE = "named";
   private static final String HOST_MODE = "published on hosts";
 
@@ -40,6 +41,7 @@ final class PublishedPortRules {
         : Optional.of(Feature.PUBLISH_ADDRESSES.refusal());
   }
 
+  /** Adds the locks that keep concurrent commands from taking the same port. */
   static void lock(ServiceSpec spec, LockSet locks) {
     for (PortConfig port : Endpoints.ports(spec)) {
       if (Endpoints.isDynamic(port)) {

@@ -20,7 +20,6 @@ public final class Usage {
   private final Map<String, Demand> byId = new HashMap<>();
   private Demand total = Demand.NONE;
 
-  /** Measures all objects of a view. */
   public Usage(Limits limits, SwarmView view) {
     this.limits = limits;
     SharedObjects shared = view.shared();
@@ -50,7 +49,7 @@ public final class Usage {
     return refusal;
   }
 
-  /** Records what an object demands in this view. */
+  /** Replaces the object's recorded demand by its demand in this state of the swarm. */
   public void measure(SwarmView view, EntityKind kind, String id) {
     set(kind.persistenceId(id), LimitRules.currentDemand(limits, view, kind, id));
   }

@@ -42,7 +42,7 @@ final class LeaderComponents {
 
   final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
   final CompletableFuture<LastOutput> output = new CompletableFuture<>();
-  final CompletableFuture<Agents> announcer = new CompletableFuture<>();
+  final CompletableFuture<Agents> announcer = new CompletableFuture<>(); // tells agents who leads
   final CompletableFuture<EventTree> tree = new CompletableFuture<>();
   final NodeClocks clocks = new NodeClocks();
   final TransferProgress progress = new TransferProgress();
@@ -100,7 +100,7 @@ final class LeaderComponents {
         term -> Duties.all(term, manager, daemonDependencies));
   }
 
-  /** Returns a client for queries to agents. A query waits until the session server has started. */
+  /** Returns a client for requests to agents. They wait until agents can connect. */
   AgentQuestions agentQuestions() {
     return (node, question, timeout) ->
         questions.thenCompose(it -> it.ask(node, question, timeout));

@@ -10,7 +10,10 @@ import io.skep.state.checkpoint.ViewCheckpoints;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens a manager's stores besides the journal: secret keys, view checkpoints, Merkle tree. */
+/**
+ * Opens a manager's stores besides the event journal: the keys that encrypt secrets, snapshots of
+ * the swarm state ("view checkpoints"), and the Merkle tree over the events.
+ */
 final class ManagerFiles {
   private ManagerFiles() {}
 

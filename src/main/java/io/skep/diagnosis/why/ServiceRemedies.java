@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands that {@code skep why} suggests for a service that the client may read. */
 record ServiceRemedies(WhyContext context, ServiceId id) {
-  /** Returns the commands for a service's or slot's verdict; none if it is healthy. */
+  /** Returns the commands for the health verdict of a service or slot; none if it is healthy. */
   List<String> of(HealthVerdict verdict) {
     String name = service().name();
     if (verdict.isStopped()) {
@@ -152,7 +152,10 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                     service().hasPaused()));
   }
 
-  /** For a task that waits for its data's node. Remedies that keep the data come last. */
+  /**
+   * For a task that waits for the node with its data, its "home", which {@code isNamed} if only a
+   * label names it and no task has run there. Remedies that keep the data come last.
+   */
   private List<String> ofMissingDataHost(Task task, Optional<NodeId> lastNode) {
     List<String> commands = new ArrayList<>();
     Optional<SlotData.Home> dataHost = new LocalData(context.view()).awaitedHome(task);
@@ -197,7 +200,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                         + "; repair the disk or mount that the process waits for, or reboot"));
   }
 
-  /** Node remedies, except for a node drained or paused on purpose, or a failed program. */
+  /** Suggests repairing the task's node, unless it is drained or paused, or the task failed. */
   private Optional<List<String>> ofNode(Task task) {
     return NodeRemedies.ofFirst(
         context,
@@ -288,7 +291,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
             .formatted(ShellWords.quoted(label));
   }
 
-  /** Puts a rollback last, as the surest fix, during an update; otherwise first, as a guess. */
+  /** Adds a rollback: last during an update, as the surest fix; otherwise first, as a guess. */
   private List<String> afterFailure(Task task, boolean mayRollBack) {
     FailureRemedies remedies = FailureRemedies.of(context.view(), task, service());
     List<String> commands = new ArrayList<>(remedies.fixes());
@@ -307,12 +310,11 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     return helps ? Stream.concat(others.stream(), rollback(_ -> true).stream()).toList() : others;
   }
 
-  /** Whether a node that is ready and active meets the constraints of a spec. */
   private boolean hasNode(TaskSpec spec) {
     return ConstraintMatches.of(context.view(), spec).fitting() > 0;
   }
 
-  /** Whether a revision without a rollout outcome was failing when it was replaced. */
+  /** Whether a revision whose rollout never finished was failing when it was replaced. */
   private boolean wasFailing(Revision revision) {
     return context
         .revisions(id)
@@ -338,8 +340,8 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   /**
-   * Returns a rollback to a revision that can run and avoids the fault. A one-off job gets none,
-   * because that would rerun its old version, such as an old migration.
+   * Returns a rollback to a revision that can run and avoids the failure, or a command to watch the
+   * stack's deployment in progress. An unscheduled job gets none, to not rerun an old migration.
    */
   private Optional<String> rollback(Predicate<TaskSpec> avoids) {
     ServiceSpec spec = service().spec();

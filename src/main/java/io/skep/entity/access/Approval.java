@@ -27,10 +27,8 @@ public record Approval(
     State state,
     String endedBy,
     String reason) {
-  /** How long a request waits for its approval. */
   static final Duration PENDING = Duration.ofDays(1);
 
-  /** How long an approved request may be executed. */
   static final Duration APPROVED = Duration.ofHours(1);
 
   public enum State {

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Events of the cluster object. */
+/** Events of the cluster object. A {@link Sealed} value is an encrypted secret. */
 public sealed interface ClusterEvent {
   /**
    * The swarm was created.
@@ -34,7 +34,6 @@ public sealed interface ClusterEvent {
       long dataPathPort,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer format)
       implements ClusterEvent {
-    /** Creates the event with the storage format of this release. */
     public SwarmInitialized(
         ClusterId id,
         SwarmSpec spec,
@@ -64,10 +63,9 @@ public sealed interface ClusterEvent {
   }
 
   /**
-   * A user changed the spec, or the log has branched off from its other copies, as after a restore.
-   *
-   * @param branch null for a change of the spec. A branch has no event type of its own, because
-   *     swarms of every storage format can be restored
+   * A user changed the spec, or, with a {@code branch}, the log has forked from its other copies,
+   * as after a restore. A fork has no event type of its own, because older storage formats lack it
+   * and must be restorable too.
    */
   record SwarmUpdated(
       SwarmSpec spec, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Branch branch)
@@ -87,24 +85,15 @@ public sealed interface ClusterEvent {
   /** A root rotation began, or changed to another next root. */
   record RootRotationStarted(RootRotation rotation) implements ClusterEvent {}
 
-  /**
-   * The root rotation finished: every node has a certificate of the next root, which is now the
-   * root. Its join tokens are valid from now on.
-   */
+  /** Every node has a certificate of the next root CA, which replaces the root and its tokens. */
   record RootRotationFinished() implements ClusterEvent {}
 
-  /**
-   * The root stays, and a rotation in progress was cancelled.
-   *
-   * @param caKey the key of the root from now on; null if only an external CA has it
-   */
+  /** The root CA stays, and any rotation is cancelled. No key if only an external CA has it. */
   record RootKept(@Nullable Sealed caKey) implements ClusterEvent {}
 
   /**
-   * A join token with limited lifetime and uses was issued.
-   *
-   * @param fingerprint SHA-256 of the token, hex; the token itself is not stored
-   * @param uses how many machines it admits
+   * A join token that expires, and admits {@code uses} machines, was issued. Only its SHA-256 in
+   * hex, the {@code fingerprint}, is stored.
    */
   record JoinPassIssued(String id, String role, String fingerprint, Instant expiresAt, long uses)
       implements ClusterEvent {}

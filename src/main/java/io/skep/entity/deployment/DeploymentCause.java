@@ -5,11 +5,9 @@ import io.skep.model.DeploymentId;
 import java.util.Optional;
 
 /**
- * The cause recorded in the events that a deployment triggers on other objects. It looks like a
- * request with the deployment's id, so that all those events count as one change and the log shows
- * the deployment's progress.
- *
- * @param rollback whether the event is part of the rollback
+ * The cause recorded in the events that a deployment, or its rollback, triggers on other objects.
+ * It looks like a request with the deployment's id, so that all those events count as one change
+ * and the log shows the deployment's progress.
  */
 public record DeploymentCause(DeploymentId id, boolean rollback) {
   private static final String DEPLOY_COMMAND = "skep deploy";

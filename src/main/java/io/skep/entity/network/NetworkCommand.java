@@ -8,24 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands to a network. The caller must have validated the specs. */
 public sealed interface NetworkCommand {
-  /**
-   * Creates the network. The admission rules have checked that its name and subnets are free.
-   *
-   * @param allocation the subnets and VXLAN ids of an overlay network; null for other networks
-   */
+  /** Creates the network, whose name and subnets are free. Only overlays have an allocation. */
   record CreateNetwork(NetworkSpec spec, @Nullable NetworkAllocation allocation)
       implements NetworkCommand {
-    /** Creates a network whose addresses are not allocated yet. */
     public CreateNetwork(NetworkSpec spec) {
       this(spec, null);
     }
   }
 
-  /**
-   * Connects a standalone container, which belongs to no task.
-   *
-   * @param endpoint with the address that the user requested, or without one to have it allocated
-   */
+  /** Connects a standalone container; an endpoint without an address is allocated one. */
   record AttachContainer(ContainerEndpoint endpoint) implements NetworkCommand {}
 
   /** Records the observed state of a standalone container; does nothing if it is not connected. */

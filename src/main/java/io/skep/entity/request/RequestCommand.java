@@ -3,14 +3,13 @@ package io.skep.entity.request;
 import io.skep.model.Sealed;
 import java.time.Instant;
 
-/** Commands to a request with an idempotency key, plus the audit record {@link RequestServed}. */
+/**
+ * Commands to the entity that stores an API request with an idempotency key, and its response.
+ * {@link RequestServed} writes an audit record instead.
+ */
 public sealed interface RequestCommand
     permits RequestCommand.BeginRequest, RequestCommand.AnswerRequest, RequestServed {
-  /**
-   * Begins the request; refused if an unexpired request has the same key.
-   *
-   * @param forgetBefore requests that began before this time have expired
-   */
+  /** Begins the request, given its encrypted hash; refused if an unexpired one has its key. */
   record BeginRequest(Sealed digest, Instant forgetBefore) implements RequestCommand {}
 
   /** Stores the response; has no effect if one is stored already. */

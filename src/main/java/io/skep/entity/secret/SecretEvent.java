@@ -5,11 +5,7 @@ import io.skep.model.spec.PayloadSpec;
 
 /** Events of a secret. */
 public sealed interface SecretEvent {
-  /**
-   * The secret was created.
-   *
-   * @param payload the encrypted content; cannot be decrypted after the secret is removed
-   */
+  /** The secret was created. Its encrypted payload is unreadable once the secret is removed. */
   record SecretCreated(PayloadSpec spec, SealedBytes payload) implements SecretEvent {}
 
   /** The labels were changed. */

@@ -33,8 +33,7 @@ public record Subprocess(String name, Duration timeout, int maxOutputBytes) {
   }
 
   /**
-   * Starts the program, writes its standard input, and waits until it has exited and closed its
-   * output.
+   * Runs the program until it has exited and closed its output.
    *
    * @throws IOException if it cannot start or exceeds a limit, but not for its exit status
    */

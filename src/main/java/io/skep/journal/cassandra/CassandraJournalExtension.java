@@ -10,11 +10,9 @@ import org.apache.pekko.actor.ExtensionIdProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the journal of an actor system, which the journal plugin, the snapshot store and the
- * rest of the program share.
- *
- * <p>It uses the leader election and the key of the system's {@link RaftJournalExtension}. It is
- * closed when the actor system has terminated.
+ * Provides the journal of an actor system to the journal plugin, the snapshot store and the rest of
+ * the program. It uses the leader election and the encryption key of the system's {@link
+ * RaftJournalExtension}, and is closed when the actor system has terminated.
  */
 public final class CassandraJournalExtension implements Extension {
   private static final Id ID = new Id();

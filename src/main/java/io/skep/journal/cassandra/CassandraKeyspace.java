@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 /**
  * Opens the keyspace of a swarm without a manager, to copy or repair its events. The session ends
- * when the result is closed.
+ * when the result is closed. Methods throw {@link CopyFailedException} if Cassandra cannot be
+ * reached, or the keyspace is another swarm's, which its encryption key reveals.
  */
 public final class CassandraKeyspace {
   private static final String PARTITION_SIZE =
@@ -33,34 +34,19 @@ public final class CassandraKeyspace {
     this.partitionSize = partitionSize;
   }
 
-  /**
-   * Opens the keyspace for reading its events.
-   *
-   * @param root the complete configuration
-   * @throws CopyFailedException if it is empty or another swarm's, or Cassandra cannot be reached
-   */
+  /** Opens the keyspace for reading its events; fails if it is empty. */
   public static EventSource source(Config root, PayloadCipher cipher) {
     return open(root, cipher, false, CassandraKeyspace::source);
   }
 
   /**
-   * Opens the keyspace as the target of a new or resumed copy. Creates missing tables if the
-   * configuration permits.
-   *
-   * @param root the complete configuration
-   * @throws CopyFailedException if it has a swarm's events, or Cassandra cannot be reached
+   * Opens the keyspace as the target of a new or resumed copy; fails if it has a swarm's events.
+   * Creates missing tables if the configuration permits.
    */
   public static EventTarget target(Config root, PayloadCipher cipher) {
     return open(root, cipher, true, CassandraKeyspace::target);
   }
 
-  /**
-   * Opens the keyspace for a check or a repair.
-   *
-   * @param root the complete configuration
-   * @param journal the directory of this manager's journal
-   * @throws CopyFailedException if it belongs to another swarm, or Cassandra cannot be reached
-   */
   public static JournalRepair repair(Config root, PayloadCipher cipher, Path journal) {
     return open(
         root, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.inJournal(journal)));

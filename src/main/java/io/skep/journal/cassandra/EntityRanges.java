@@ -20,10 +20,8 @@ final class EntityRanges {
   private int size;
 
   /**
-   * The range of events that an entity's recovery must find.
-   *
-   * @param first the sequence number from which all events still have their payloads
-   * @param last the entity's highest sequence number, 0 if it has no events
+   * The sequence numbers that an entity's recovery must find: from the oldest after which no
+   * payload is erased, to the highest, which is 0 without events.
    */
   record Range(long first, long last) {}
 
@@ -34,7 +32,7 @@ final class EntityRanges {
 
   /** Adds a committed event; must be called in order. */
   void add(LogRow row) {
-    if (row.isTermOpened()) {
+    if (row.isTermOpened()) { // a new leader's marker, of no entity
       return;
     }
     long key = key(row.persistenceId());

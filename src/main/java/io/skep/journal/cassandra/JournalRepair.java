@@ -43,12 +43,7 @@ public final class JournalRepair implements AutoCloseable {
 
   /** Creates the events that record an accepted loss in the log. */
   public interface LossNotice {
-    /**
-     * Returns the events to append to the log, in the term of its last event.
-     *
-     * @param lost descriptions of the lost events
-     * @param lastIntactIndex the index of the last event before the lost ones
-     */
+    /** Returns the events to append in the log's last term; {@code lost} describes the losses. */
     List<CopiedEvent> createEvents(EventSource log, List<String> lost, long lastIntactIndex);
   }
 

@@ -71,7 +71,6 @@ final class GroupCommit {
    */
   record Limits(int entryBytes, long waitingBytes, int overlapBytes) {}
 
-  /** An entry in flight. */
   private record Batch(
       long term,
       Function<byte[], CompletableFuture<List<OperationResult>>> submitEntry,

@@ -86,16 +86,15 @@ public record RaftJournalConfig(
 
   public static RaftJournalConfig standalone(Path dir, String node, Limits limits) {
     return new RaftJournalConfig(
+        // founds a new group
         dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits, false);
   }
 
-  /** Returns a copy that listens for the other managers of a swarm. */
   public RaftJournalConfig withListen(GroupConfig.Listen address, GroupConfig.Start startMode) {
     return new RaftJournalConfig(
         dir, node, startMode, Optional.of(address), key, limits, hasDiskReserve);
   }
 
-  /** Returns a copy with the encryption key that all managers of the swarm share. */
   public RaftJournalConfig withKey(PayloadKey swarmKey) {
     return new RaftJournalConfig(
         dir, node, start, listen, Optional.of(swarmKey), limits, hasDiskReserve);

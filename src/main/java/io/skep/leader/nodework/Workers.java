@@ -3,7 +3,7 @@ package io.skep.leader.nodework;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Provides threads and time: real ones in the daemon, simulated ones in tests. */
+/** Threads and time for the leader's background jobs: real in the daemon, simulated in tests. */
 public interface Workers {
   /** Runs the work on its own thread, after the delay. */
   void start(Duration delay, Runnable work);

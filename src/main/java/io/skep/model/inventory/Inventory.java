@@ -29,10 +29,8 @@ public record Inventory(
   public static final int MAX_CONTAINERS = 1_000;
 
   /**
-   * A volume that exists.
-   *
-   * @param remote whether its data is stored outside the node's disk
-   * @param project the Compose project that created it; empty if none did
+   * An existing volume; {@code remote} if its data is not on the node's disk. {@code project} is
+   * the Compose project that created it, or empty.
    */
   public record Volume(String name, boolean remote, String project) {}
 

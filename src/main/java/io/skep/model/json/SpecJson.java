@@ -35,11 +35,7 @@ public final class SpecJson {
     return MAPPER.valueToTree(spec);
   }
 
-  /**
-   * Parses a spec from the API's JSON; unknown fields are dropped.
-   *
-   * @throws IllegalArgumentException if a field has the wrong type
-   */
+  /** Parses a spec, dropping unknown fields; a wrong type is an IllegalArgumentException. */
   public static <T extends Record> T read(JsonNode json, Class<T> type) {
     try {
       return MAPPER.treeToValue(json, type);

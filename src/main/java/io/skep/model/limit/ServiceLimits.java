@@ -19,11 +19,7 @@ public final class ServiceLimits {
 
   private ServiceLimits() {}
 
-  /**
-   * Rejects a spec that exceeds a limit, unless it was already at least as far above it.
-   *
-   * @param before the current spec; null for a new service
-   */
+  /** Rejects a spec that exceeds a limit, unless the spec before it did so at least as much. */
   public static Optional<Exceeded> check(
       Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
     Change change = new Change(limits, before, spec);
@@ -56,8 +52,8 @@ public final class ServiceLimits {
   }
 
   /**
-   * Returns the exceeded limit that keeps a stored service from getting more slots, if any. Such a
-   * service was created by a release without limits, or while the limits were higher.
+   * Returns the exceeded limit, if any, that keeps a stored service from getting more task slots.
+   * Such a service was created by a release without limits, or while the limits were higher.
    */
   public static Optional<Exceeded> checkStored(Limits limits, ServiceSpec spec) {
     long tasks = concurrentTasks(spec);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the published ports and writable storage (volumes and host paths) that pass from one
- * service of a deployment to another, as when a service is renamed. The two must never hold them at
- * the same time, because two databases would corrupt their files.
+ * service of a deployment (the giver) to another (the taker), as when a service is renamed. The two
+ * must never hold them at the same time, because two databases would corrupt their files.
  */
 public final class ExclusiveResources {
   private ExclusiveResources() {}
@@ -66,7 +66,6 @@ public final class ExclusiveResources {
                         && (task.isRunnable() || task.state().isAfter(TaskState.PENDING)));
   }
 
-  /** Whether the service has a task with writable storage for which {@link #isAlive} is true. */
   static boolean hasLiveWriter(SwarmView view, ServiceId service) {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record MoveSelection(SwarmView view, String slotName, UnaryOperator<String> serviceName) {
   private static final Pattern SLOT_NAME = Pattern.compile("(.+)\\.(\\d{1,9})");
-  private static final int MAX_SLOTS_LISTED = 5;
+  private static final int MAX_SLOTS_LISTED = 5; // in an error message
 
   private record ServiceSlot(String service, long number) {}
 
@@ -60,7 +60,10 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
     return groups;
   }
 
-  /** Returns the move for a plan. Only a drain that may leave data skips what cannot move. */
+  /**
+   * Returns the move for a plan. An entry without a {@code part} cannot move, which only a drain
+   * that may leave data behind accepts.
+   */
   public static MoveSpec toSpec(
       MoveSpec.Host from, List<MovePlan.Entry> entries, MoveSpec.@Nullable Drain drain) {
     for (MovePlan.Entry entry : entries) {

@@ -35,7 +35,6 @@ public record RunRequest(
     boolean withEntrypoint,
     boolean noInit,
     @Nullable String restores) {
-  /** The maximum number of rows or columns of a terminal. */
   public static final int MAX_CONSOLE_SIZE = 65_535;
 
   private static final int MAX_TOTAL_LENGTH = 128 << 10;

@@ -32,7 +32,6 @@ public record TaskProbe(long nonce, List<String> tasks) {
 
   private static final int HEADER_BYTES = 16;
 
-  /** The state of a task's container, as its host reports it. */
   public enum Liveness {
     /** The host has never seen the container's process. */
     UNKNOWN,

@@ -29,9 +29,7 @@ public final class LogInspection {
   /**
    * Checks every record of the log in {@code directory}, which need not exist.
    *
-   * @return the range of entries in the log
    * @throws LogCorruptException if a record is damaged or missing
-   * @throws IOException if a file cannot be read or truncated
    */
   public static Extent inspect(Path directory) throws IOException {
     var segments = segments(directory);
@@ -48,12 +46,7 @@ public final class LogInspection {
     return segments.isEmpty() ? Extent.EMPTY : new Extent(segments.getFirst().first(), next);
   }
 
-  /**
-   * The range of entries in a log.
-   *
-   * @param first the index of the first entry, -1 for an empty log
-   * @param next the index that the next entry will have
-   */
+  /** The indexes of a log's first entry and of the next to be appended; -1 if it is empty. */
   public record Extent(long first, long next) {
     private static final Extent EMPTY = new Extent(-1, -1);
   }
@@ -76,7 +69,6 @@ public final class LogInspection {
     return new AppendPosition(file, offset);
   }
 
-  /** A byte offset in a segment file. */
   record AppendPosition(Path file, long offset) {}
 
   /** Deletes all segments. Only safe if a checkpoint (Raft snapshot) includes all entries. */

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
-/** The Docker Engine API calls that {@link DockerExchange} needs. They block. */
+/** The blocking Docker Engine API calls that the transfer of images between nodes needs. */
 public interface ImageRoutes {
   /** Gets an object; empty if it does not exist. */
   Optional<JsonNode> find(String path);

@@ -48,11 +48,12 @@ public final class MeshDnatRules {
   private record PortRun(long first, long last) {}
 
   private final Ruleset.Builder table;
-  private final Predicate<PublishedPort> isPortFree;
+  private final Predicate<PublishedPort> isPortFree; // not in use on the host
 
   MeshDnatRules(Ruleset.Builder table, Predicate<PublishedPort> isPortFree) {
     this.table = table;
     this.isPortFree = isPortFree;
+    // The chain "masks" and the sets "masked_*" are for masquerading.
     List.of(PUBLISHED_RANGES, "ranges_own", "masks").forEach(table::chain);
     for (String protocol : PROTOCOLS) {
       table.rule("masks", masquerade(protocol, "@masked_" + protocol));

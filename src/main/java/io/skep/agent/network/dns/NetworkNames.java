@@ -72,7 +72,7 @@ public final class NetworkNames {
   private void add(TaskEndpoint task, NetworkState state) {
     String address = task.addresses().get(network.id());
     Peer node = state.nodes().get(task.node());
-    boolean stopped = task.service().isEmpty() && !task.ready();
+    boolean stopped = task.service().isEmpty() && !task.ready(); // a standalone container
     if (address == null || stopped || node == null || node.down()) {
       return;
     }

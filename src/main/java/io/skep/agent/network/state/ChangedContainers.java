@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds this node's plain containers (those that are not tasks) that have started, stopped or been
- * renamed without the managers knowing. Not thread-safe.
+ * Finds this node's standalone containers (those that are not tasks) that have started, stopped or
+ * been renamed without the managers knowing. Not thread-safe.
  */
 final class ChangedContainers {
   /** A change that the managers have not confirmed after this time is reported again. */
@@ -32,7 +32,7 @@ final class ChangedContainers {
   /**
    * Returns the containers whose changes should be reported now.
    *
-   * @param known this node's plain containers as the managers know them
+   * @param known this node's standalone containers as the managers know them
    * @param current the containers on the engine, by each name under which managers may know them
    */
   Map<TaskEndpoint, ListedContainer> findChanged(

@@ -44,7 +44,7 @@ record ForeignContainers(
     List<NodeContainer> others =
         nodes.containers().stream()
             .filter(each -> each.container().mayRun() && !isTask(each.container()))
-            .filter(each -> !project.isReplaced(each))
+            .filter(each -> !project.isReplaced(each)) // by this deployment
             .toList();
     for (ServiceStep step : checks.changedSteps()) {
       ServiceSpec spec = checks.spec(step);

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The {@code depends_on} by service name, from the stack's last deployment of files. */
+/** The {@code depends_on} by service name, from the stack's last deployment of Compose files. */
 record StackOrder(Map<String, List<Dependency>> dependencies) {
   static final StackOrder NONE = new StackOrder(Map.of());
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Repairs an earlier spec that refers to removed networks, secrets or configs, by substituting the
- * current object of the same name. A network is re-created if there is none.
+ * Repairs a service's earlier spec that refers to removed networks, secrets or configs, by
+ * substituting the current object of the same name. A network is re-created if there is none.
  */
 final class Successors {
   private final SwarmView view;
