@@ -17,7 +17,7 @@ public enum Verb {
   EXEC,
   /** Needed in addition for anything that amounts to root on a host, such as a bind mount. */
   PRIVILEGED,
-  /** Approve another user's request under the two-person rule. */
+  /** Approve another user's request, for changes that need a second person's approval. */
   APPROVE;
 
   @Override

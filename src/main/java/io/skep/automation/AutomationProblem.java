@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Why the autoscaling or image tracking that a service's labels request does not work. */
+/** Why the autoscaling or automatic image updates that a service's labels request do not work. */
 public record AutomationProblem(String serviceName, String text) {
   private static final int MAX_SHOWN = 3;
 

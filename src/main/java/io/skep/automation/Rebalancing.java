@@ -42,15 +42,14 @@ import java.util.stream.Stream;
  * update that changes only a label, which marks the tasks of some slots as outdated. So it uses the
  * service's parallelism, delay and order, and survives a change of leader.
  *
- * @param spec the spec to update the service to
- * @param command makes that update, unless the service has changed in the meantime
- * @param end the swarm state after the update, as the {@link Forecast} predicts it
+ * @param command updates the service to {@code spec}, unless it has changed in the meantime
+ * @param end the swarm state after the update, as a simulation ({@link Forecast}) predicts it
  */
 public record Rebalancing(
     ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView end) {
   private static final int MAX_MOVES = 200;
 
-  /** A task that is expected to move. */
+  /** A task that is expected to move, and the local volumes that would stay on its old node. */
   public record Move(long slot, NodeId from, NodeId to, List<LeftData> leftBehind) {}
 
   /** A node's count of the service's tasks and of all tasks, ordered as by the scheduler. */
@@ -64,9 +63,8 @@ public record Rebalancing(
   }
 
   /**
-   * Returns why a service must not be rebalanced; empty if it may be.
-   *
-   * @param namedByUser whether the user named this service, instead of rebalancing all services
+   * Returns why a service must not be rebalanced; empty if it may be. Its {@link DataPolicy} says
+   * whether a task may leave its data behind; if that does not decide, the user must name it.
    */
   public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean namedByUser) {
     Service service = view.service(id).orElseThrow().value();
@@ -118,7 +116,7 @@ public record Rebalancing(
 
   /**
    * Plans up to {@link #MAX_MOVES} moves. Empty if the service is not replicated, if the scheduler
-   * would not spread it more evenly, or if the computation budget ({@code effort}) runs out.
+   * would not spread it more evenly, or if the budget for the simulation runs out.
    */
   public static Optional<Rebalancing> of(
       SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, ForecastBudget effort) {

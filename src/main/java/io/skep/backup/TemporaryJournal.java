@@ -8,11 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A temporary Raft journal that gives random access to the events of a backup or export.
- *
- * @param lastIndex the index of the file's last event
- */
+/** A temporary Raft journal with the events of a backup or export, up to {@code lastIndex}. */
 record TemporaryJournal(RaftEventTarget target, long lastIndex) implements EventSource {
   /** Creates the journal in a directory that must not exist, and that the caller deletes. */
   static TemporaryJournal create(Path workDir, long last) throws IOException {

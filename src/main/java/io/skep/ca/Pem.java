@@ -19,15 +19,13 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.pkcs.PKCS10CertificationRequest;
 
-/** Reads and writes certificates, keys and certificate requests as PEM. */
+/**
+ * Reads and writes certificates, keys and certificate requests as PEM. Reading throws {@link
+ * PkiException} if the text has no such object, or it is malformed or encrypted.
+ */
 public final class Pem {
   private Pem() {}
 
-  /**
-   * Reads all certificates in this text, in order.
-   *
-   * @throws PkiException if there is none, or one cannot be read
-   */
   public static List<X509Certificate> certificates(String text) {
     List<X509Certificate> all = new ArrayList<>();
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
@@ -50,11 +48,7 @@ public final class Pem {
     return certificates(text).getFirst();
   }
 
-  /**
-   * Reads a private key: PKCS #8, or OpenSSL's format for EC keys.
-   *
-   * @throws PkiException if there is none, or it is encrypted
-   */
+  /** Reads a private key: PKCS #8, or OpenSSL's format for EC keys. */
   public static PrivateKey privateKey(String text) {
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object o = parser.readObject(); o != null; o = parser.readObject()) {
@@ -76,11 +70,6 @@ public final class Pem {
     return new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
   }
 
-  /**
-   * Reads a certificate request.
-   *
-   * @throws PkiException if there is none
-   */
   static PKCS10CertificationRequest request(String text) {
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       if (parser.readObject() instanceof PKCS10CertificationRequest request) {

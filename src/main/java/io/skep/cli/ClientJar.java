@@ -34,7 +34,7 @@ public final class ClientJar {
     try (ZipOutputStream out =
         new ZipOutputStream(
             new BufferedOutputStream(Files.newOutputStream(Path.of(arguments[0]))))) {
-      out.setLevel(Deflater.NO_COMPRESSION); // The package compresses it better.
+      out.setLevel(Deflater.NO_COMPRESSION); // The release package compresses it better.
       for (String jar : List.of(arguments).subList(1, arguments.length)) {
         try (ZipFile in = new ZipFile(jar)) {
           for (ZipEntry entry :

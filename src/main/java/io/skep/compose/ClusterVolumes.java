@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Converts a Compose file's top-level volumes that have an {@code x-cluster-spec}. */
+/**
+ * Converts a Compose file's top-level volumes that have an {@code x-cluster-spec}. A {@link Value}
+ * is a node of the file; {@code refuse([found,] expected)} reports it as invalid.
+ */
 final class ClusterVolumes {
   private static final String KEY = "x-cluster-spec";
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** Selects whose semantics apply where {@code docker stack deploy} and Compose disagree. */
 public enum FileFormat {
-  /** The services must be the same as with {@code docker stack deploy}. */
+  /** Services get the same specs as with {@code docker stack deploy}. */
   STACK("stack"),
   /** The services must behave as they do after {@code docker compose up}. */
   COMPOSE("compose"),
@@ -19,7 +19,7 @@ public enum FileFormat {
   /** The top-level key with which a file declares its format. */
   public static final String KEY = "x-skep-format";
 
-  /** The label of each service that was read as {@link #COMPOSE}. */
+  /** The label on each service that comes from a file in the {@link #COMPOSE} format. */
   public static final String LABEL = ComposeService.FORMAT_LABEL;
 
   private final String id;

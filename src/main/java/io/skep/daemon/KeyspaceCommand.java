@@ -125,13 +125,7 @@ final class KeyspaceCommand {
     }
   }
 
-  /**
-   * The result of a command's own work, which precedes the final check.
-   *
-   * @param fields the JSON output
-   * @param lines the text output
-   * @param advice what to do if events are still missing
-   */
+  /** A command's JSON fields and text lines, and its advice in case events are still missing. */
   private record Outcome(Map<String, Object> fields, List<String> lines, String advice) {}
 
   private interface Work {
@@ -182,6 +176,7 @@ final class KeyspaceCommand {
       out.println(
           findings.missing().isEmpty()
               ? "Cassandra has all " + findings.expectedEvents() + " events."
+              // a later leader has reused the indexes of lost events
               : findings.replaced() ? REPLACED_EVENTS_ADVICE : outcome.advice());
     }
     out.flush();

@@ -13,8 +13,7 @@ import java.util.function.Supplier;
  * @param unreachable supplies the nodes that gossip cannot reach now; must not block
  * @param hosts probes the hosts of nodes that send no heartbeats
  * @param tasks creates the prober that checks which tasks still run on those hosts
- * @param nanos a monotonic clock, in nanoseconds
- * @param clocks receives the timestamps of heartbeats
+ * @param clocks estimates the nodes' clock offsets from the timestamps of heartbeats
  */
 public record NodeMonitoring(
     Supplier<Set<NodeId>> unreachable,

@@ -22,11 +22,7 @@ public final class Pages<T> extends Spliterators.AbstractSpliterator<T> {
     this.pageAfter = pageAfter;
   }
 
-  /**
-   * Returns the elements of all pages up to the first empty one.
-   *
-   * @param pageAfter returns the page that follows an element
-   */
+  /** Streams pages until one is empty; {@code pageAfter} fetches the page after an element. */
   public static <T> Stream<T> stream(Supplier<List<T>> firstPage, Function<T, List<T>> pageAfter) {
     return StreamSupport.stream(new Pages<>(firstPage, pageAfter), false);
   }

@@ -60,7 +60,6 @@ public final class NodeKeys {
     return Objects.requireNonNull(folder.getParent());
   }
 
-  /** Opens the key store of this swarm. */
   public static NodeKeys open(Path swarmDir) {
     if (!KeyStoreFile.exists(keysDir(swarmDir))) {
       throw DamagedFiles.error(swarmDir, storeFile(swarmDir), "it is missing");
@@ -68,21 +67,15 @@ public final class NodeKeys {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
-  /** Opens an empty key store for a node that creates or joins a swarm. */
   public static NodeKeys empty(Path swarmDir) {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
-  /**
-   * Unlocks the key store of a manager.
-   *
-   * @throws PkiException with Docker's message if the unlock key is wrong
-   */
+  /** Unlocks a manager's key store; throws {@link PkiException} if the unlock key is wrong. */
   public static NodeKeys unlock(Path swarmDir, UnlockKey key) {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.unlock(keysDir(swarmDir), key));
   }
 
-  /** Creates the shared keys of a new swarm. */
   public void createShared(SecureRandom random) {
     keyStore.write(KeyStoreFile.VAULT, randomKey(random));
     keyStore.write(KeyStoreFile.JOURNAL, randomKey(random));
@@ -112,7 +105,6 @@ public final class NodeKeys {
     return key;
   }
 
-  /** Stores the shared keys received from another manager. */
   public void installShared(Shared shared) throws IOException {
     keyStore.write(KeyStoreFile.VAULT, shared.vault());
     keyStore.write(KeyStoreFile.JOURNAL, shared.journal());
@@ -173,7 +165,7 @@ public final class NodeKeys {
     }
   }
 
-  /** Destroys the payload keys of these objects, which marks their content as lost. */
+  /** Destroys the payload keys of these secrets and configs, which marks their content as lost. */
   public void destroyPayloads(Collection<String> objects) throws IOException {
     payloads().destroy(objects);
   }
@@ -182,9 +174,7 @@ public final class NodeKeys {
     return folder.resolve("payload.keys");
   }
 
-  /**
-   * Returns this manager's key for signing log checkpoints; creates one with this name if needed.
-   */
+  /** Returns this manager's key for signing checkpoints of the event log; creates it if needed. */
   public synchronized SignerKey signer(String name) {
     byte[] stored = keyStore.read(KeyStoreFile.SIGNER).orElse(null);
     if (stored != null) {
@@ -215,7 +205,7 @@ public final class NodeKeys {
     return keyStore;
   }
 
-  /** Locks the key store with an unlock key that the vault key has encrypted; null unlocks it. */
+  /** Locks the key store with this unlock key (encrypted with the vault key); null unlocks it. */
   public void lock(@Nullable Sealed key) {
     keyStore.lockWith(key == null ? null : unlockKey(key));
   }
@@ -234,10 +224,8 @@ public final class NodeKeys {
   }
 
   /**
-   * The keys shared by all managers.
+   * The keys shared by all managers. The vault key and the journal key have 32 bytes each.
    *
-   * @param vault the vault key, 32 bytes
-   * @param journal the journal key, 32 bytes
    * @param payloads the keys of all existing secrets and configs, see {@link
    *     io.skep.ca.PayloadKeys#export}
    * @param at the location of the swarm's journal, which a new manager must also use

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /**
  * Caches on disk which release's default behavior the swarm uses, as the managers last reported it,
- * for a node that has no copy of the swarm's state. A release is named by its format number.
+ * for a node that has no copy of the swarm's state. A release is named by its storage format.
  */
 public final class StoredDefaults {
   private final Path file;
@@ -25,7 +25,6 @@ public final class StoredDefaults {
     }
   }
 
-  /** Returns the format number of the release whose defaults apply. */
   public int get() {
     return format;
   }
@@ -35,7 +34,6 @@ public final class StoredDefaults {
     set(Release.THIRD.format());
   }
 
-  /** Stores the format number that a manager has reported. */
   public void set(int reported) {
     if (reported != format) {
       format = reported;

@@ -49,7 +49,6 @@ record UpdateTransitions(
         task.entry().index());
   }
 
-  /** Returns the command that pauses the update or rolls it back. */
   ServiceCommand failureCommand(String reason) {
     boolean rollBack = FailureAction.ROLLBACK.is(config.failureAction());
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);

@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node's response to an {@link AgentQuestion}, sent as JSON. The type names on the wire never
- * change.
- */
+/** A node's JSON response to an {@link AgentQuestion}. Type names on the wire never change. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "a")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = AgentAnswer.Unable.class, name = "unable"),
@@ -69,7 +66,6 @@ public sealed interface AgentAnswer
         new Unable("its daemon is not connected to the leader");
   }
 
-  /** The node has carried out the request. */
   record Done() implements AgentAnswer {}
 
   /** The volumes, paths, containers and ports of the query that the host has. */
@@ -78,7 +74,7 @@ public sealed interface AgentAnswer
   /** The result of stopping or starting a container; {@code error} is empty on success. */
   record ContainerChanged(String error) implements AgentAnswer {}
 
-  /** The state of the node's recorded volumes, except those that a move is working on. */
+  /** The state of the local volumes that the leader knows of, except those being moved. */
   record VolumesFound(List<VolumeFinding> findings) implements AgentAnswer {
     public VolumesFound {
       findings = List.copyOf(findings);
@@ -89,8 +85,8 @@ public sealed interface AgentAnswer
   record Surveyed(VolumeSurvey survey) implements AgentAnswer {}
 
   /**
-   * The result of adopting, setting aside or discarding the volumes of a move to another node. A
-   * failure that is worth retrying is answered with {@link Unable} instead.
+   * The result of a step in moving volumes to another node: putting the copies in place, renaming
+   * the old volumes, or discarding the copies. A transient failure is {@link Unable} instead.
    *
    * @param error empty on success
    * @param setAside the backup names under which earlier data is kept, by the volume's real name
@@ -112,7 +108,6 @@ public sealed interface AgentAnswer
   record Transferred(long done, long total, long sent, boolean ended, String error, boolean passing)
       implements AgentAnswer {}
 
-  /** The last output of a failed task. */
   record Output(TaskOutput output) implements AgentAnswer {}
 
   /** The result of pulling or keeping an image: whether the node has the image now. */
@@ -128,7 +123,7 @@ public sealed interface AgentAnswer
   /** The result of a registry check: the engine's error, or empty if a pull would work. */
   record RegistrySaid(String error) implements AgentAnswer {}
 
-  /** The result of a mount or an unmount; {@code error} is empty on success. */
+  /** The result of mounting or unmounting a cluster volume; {@code error} is empty on success. */
   record VolumeWork(String error) implements AgentAnswer {}
 
   /**

@@ -64,10 +64,11 @@ final class Pipeline {
     return filters.stream()
         .filter(filter -> !filter.check(node))
         .findFirst()
+        // removes " on 1 node"
         .map(filter -> filter.explain(node).replace(Filter.onNodes("", 1), ""));
   }
 
-  /** Returns each filter's result; omits the conditions filter if the node has no conditions. */
+  /** Returns each filter's result; omits {@link ConditionFilter} if the node reports no faults. */
   List<Verdict.Check> checks(NodeInfo node) {
     return filters.stream()
         .filter(

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Presents the stacks of the swarm as Docker Compose projects with named containers. */
+/** Presents the stacks in a view of the swarm's state as Docker Compose projects. */
 public record ComposeStacks(SwarmView view) {
   private Stream<Map.Entry<String, ServiceId>> servicesByStack() {
     return view.services().entrySet().stream()
@@ -32,7 +32,6 @@ public record ComposeStacks(SwarmView view) {
     return servicesByStack().map(Map.Entry::getValue).toList();
   }
 
-  /** Returns the services of a stack; none if there is no such stack. */
   public List<ServiceId> services(String stack) {
     return servicesByStack()
         .filter(it -> it.getKey().equals(stack))
@@ -83,7 +82,7 @@ public record ComposeStacks(SwarmView view) {
                     ""));
   }
 
-  /** Returns the name that Compose shows; {@code SERVICE.HOSTNAME} if global, to be unique. */
+  /** Returns the name that Compose shows; for a global service, {@code SERVICE.HOSTNAME}. */
   public String displayName(Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> isGlobal(task))
@@ -95,7 +94,7 @@ public record ComposeStacks(SwarmView view) {
         .orElse(task.slotName());
   }
 
-  /** Returns the name that Compose would give a task's container; empty outside of a stack. */
+  /** Returns Compose's name for a task's container; empty for a one-off task or outside a stack. */
   public Optional<String> containerName(Task task) {
     return OneOff.isOneOff(task.serviceId())
         ? Optional.empty()
@@ -129,9 +128,9 @@ public record ComposeStacks(SwarmView view) {
   /**
    * Returns the name of the existing service that has replaced a Compose container.
    *
-   * <p>The view keeps only the latest deployments, and they list only the containers that they had
-   * to stop. So a container also counts as replaced if it is older than the service that was
-   * deployed from its Compose file.
+   * <p>The view keeps only the latest stack deployments, and they list only the containers that
+   * they had to stop. So a container also counts as replaced if it is older than the service that
+   * was deployed from its Compose file.
    */
   public Optional<String> successorOf(HostContainer old) {
     if (!old.isFromComposeUp()) {

@@ -11,21 +11,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks whether a swarm whose log has format 1 can still be downgraded to Skep 0.1.0. It may not,
- * because Skep 0.2.0 wrote some events of format 2 before an upgrade was finished. No release has
- * written events of a later format early.
+ * Tracks whether a swarm whose event log has storage format 1 can still be downgraded to Skep
+ * 0.1.0. That may be impossible, because Skep 0.2.0 wrote some events of format 2 before an upgrade
+ * was finished. No release has written events of a later format early.
  *
- * @param checkedIndex the index of the last event that was checked
- * @param blockedBy the first event that 0.1.0 cannot read
+ * @param blockedBy the first event up to {@code checkedIndex} that 0.1.0 cannot read
  */
 public record DowngradeCheck(long checkedIndex, Optional<Obstacle> blockedBy) {
-  /** The result before any event was checked: a downgrade is possible. */
   public static final DowngradeCheck INITIAL = new DowngradeCheck(0, Optional.empty());
 
   /** An event that prevents the downgrade, and the feature that it belongs to. */
   public record Obstacle(long index, String feature) {}
 
-  /** Returns the result after checking these further events. */
   public DowngradeCheck after(List<LoggedEvent> events) {
     return new DowngradeCheck(
         events.isEmpty() ? checkedIndex : events.getLast().index(),

@@ -6,7 +6,7 @@ import java.util.Objects;
 /**
  * Requests a new certificate, under the same node ID, for a node whose certificate is invalid.
  *
- * @param token the join token; a secret, sent only to a manager verified by its digest
+ * @param token the secret join token; sent only to a manager whose CA matches the digest in it
  * @param request PEM of a certificate request
  */
 public record RejoinRequest(String token, String request, IdentityProof proof) {

@@ -28,10 +28,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the recorded automatic updates (scheduled runs, scaling, image tracking, rebalancing) in
- * a what-if replay, because past loads and digests cannot be observed again. A recorded update has
- * a full spec, but the service's spec may differ in the replay. So only the update's own change is
- * applied, and only if the service's labels still request that kind of automation.
+ * Repeats the recorded automatic updates (scheduled job runs, scaling, new images, rebalancing) in
+ * a what-if replay, a simulation of the swarm's history, because past loads and digests cannot be
+ * observed again. A recorded update has a full spec, but the spec may differ in the replay. So only
+ * the update's own change is applied, and only if the service's labels still request it.
  */
 final class ReplayedAutomation {
   private final DryRunSwarm swarm;
@@ -49,7 +49,6 @@ final class ReplayedAutomation {
     this.limits = limits;
   }
 
-  /** Repeats a recorded update that is due. */
   void repeat(LoggedEvent event, Automatic.Kind kind) {
     ServiceId id = new ServiceId(event.id());
     Service service = swarm.view().service(id).map(Versioned::value).orElse(null);
@@ -105,6 +104,7 @@ final class ReplayedAutomation {
       case REBALANCE ->
           recorded
               .label(RebalanceLabel.LABEL)
+              // The label starts with the revision that the update creates.
               .map(moves -> moves.replaceFirst("^\\d+", String.valueOf(service.revision() + 1)))
               .map(moves -> current.withLabel(RebalanceLabel.LABEL, moves));
     };
@@ -120,7 +120,7 @@ final class ReplayedAutomation {
     return AutomatedSpecs.clampReplicas(bothAutoscaled ? spec.withMode(recorded.mode()) : spec);
   }
 
-  /** An update recorded without an automatic mark stays plain: it replaced the previous spec. */
+  /** An update that was not recorded as automatic is replayed as an ordinary update. */
   private List<ServiceEvent> events(
       ServiceId id, Service service, ServiceSpec spec, @Nullable Automatic mark) {
     if (mark == null) {

@@ -4,17 +4,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of a what-if analysis. With changes, {@code was} values are from a replay without them
- * and {@code would} values from a replay with them. Without changes, {@code was} is the recorded
- * history and {@code would} its replay. Durations are in seconds.
+ * The result of a what-if analysis, which replays the swarm's history. With changes, {@code was}
+ * values are from a replay without them and {@code would} values from one with them. Without
+ * changes, {@code was} is the recorded history and {@code would} its replay. Durations are seconds.
  *
  * @param events how many events were recorded
  * @param fidelity how well the replay without changes matches the recorded history
- * @param moved tasks that would have been on another node
- * @param waits tasks that would have waited for a node for a longer or shorter time, or would still
- *     wait at the end
+ * @param waits tasks whose wait for a node would have differed, or would still last at the end
  * @param shortages services that would have had too few running tasks for a longer or shorter time
- * @param nodes the peak reservations on each node
  * @param omitted how many differences were left out because there are too many
  */
 public record Report(

@@ -27,10 +27,8 @@ record ExitCauses(Engine engine) {
   private static final Duration TIMEOUT = AgentSettings.ENGINE_HANG_TIMEOUT;
 
   /**
-   * Returns why the container exited; empty if its program exited on its own, or if unknown.
-   *
-   * @throws EngineException if the engine is unreachable. It may have stopped the container, and
-   *     can tell once it is back
+   * Returns why the container exited; empty if its program exited on its own, or if unknown. Throws
+   * if the engine is unreachable: it may have stopped the container, and can tell once it is back.
    */
   Optional<Ending> find(String container) {
     FutureTask<Optional<Ending>> query = new FutureTask<>(() -> engine.ending(container));

@@ -18,7 +18,7 @@ final class UnsupportedFeatures {
       return "";
     }
     List<String> missing = new ArrayList<>();
-    List<String> networks = task.dependencies().networksNotCarried();
+    List<String> networks = task.dependencies().networksNotCarried(); // its overlay networks
     if (!networks.isEmpty()) {
       missing.add("not in networks " + String.join(", ", networks));
     }

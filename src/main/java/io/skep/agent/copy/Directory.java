@@ -26,7 +26,7 @@ final class Directory implements AutoCloseable {
 
   private Directory(Kernel kernel, long descriptor) {
     this.kernel = kernel;
-    this.self = new Inode(kernel, descriptor, true);
+    this.self = new Inode(kernel, descriptor, true); // true: not an O_PATH descriptor
   }
 
   /** Opens the root of a tree. The directories above it must be writable only by the root user. */

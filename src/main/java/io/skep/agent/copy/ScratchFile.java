@@ -38,12 +38,10 @@ final class ScratchFile implements Closeable {
             DELETE_ON_CLOSE);
   }
 
-  /** Returns the stream that appends to the file. */
   DataOutputStream out() {
     return out;
   }
 
-  /** Returns the position at which the next byte will be appended. */
   long end() {
     return written + buffered;
   }

@@ -21,9 +21,8 @@ import java.util.Set;
 
 /**
  * Finds out which of the volumes, paths, containers, ports and networks in a query exist on this
- * node. A manager requests this inventory when it plans a deployment.
- *
- * @param local whether the engine runs on the daemon's host
+ * node. A manager requests this inventory when it plans a stack deployment, which may take over
+ * (replace) the containers of a Compose project. {@code local}: the engine is on Skep's host.
  */
 record InventoryReader(EngineApi api, boolean local) {
   private static final String COMPOSE_LABEL_PREFIX = "com.docker.compose.";
@@ -72,7 +71,7 @@ record InventoryReader(EngineApi api, boolean local) {
         new OwnFilesReader(api).read(takenOver));
   }
 
-  /** Whether a user's network overlaps the subnet. The swarm's own are removed when in the way. */
+  /** Whether a user's network overlaps the subnet. Skep's own are removed if they conflict. */
   private boolean isSubnetInUse(String subnet) {
     return api.get("/networks", QueryString.NONE)
         .valueStream()
@@ -82,7 +81,7 @@ record InventoryReader(EngineApi api, boolean local) {
   }
 
   private Optional<Inventory.Volume> volume(String name) {
-    // Only volume plugins allow names with other characters.
+    // Only volume plugins allow names with other characters, so such a volume counts as remote.
     return !name.matches("\\w[\\w.-]*")
         ? Optional.of(new Inventory.Volume(name, true, ""))
         : api.find("/volumes/" + name)
@@ -91,7 +90,7 @@ record InventoryReader(EngineApi api, boolean local) {
                     new Inventory.Volume(
                         name,
                         VolumeReader.isRemote(volume, local ? VolumeReader::mountTable : () -> ""),
-                        // The volumes of a stack have Compose's labels too.
+                        // A stack's volumes have Compose's labels too, but no project.
                         volume.path("Labels").has(ServiceSpec.STACK_LABEL)
                             ? ""
                             : volume
@@ -101,8 +100,8 @@ record InventoryReader(EngineApi api, boolean local) {
   }
 
   /**
-   * Whether a path exists on the host. The daemon's systemd unit or container hides many host
-   * files, so this asks the engine to create a container with a bind mount and a nonexistent image.
+   * Whether a path exists on the host. Skep's systemd unit or container hides many host files, so
+   * this asks the Docker Engine to create a container with a bind mount and a nonexistent image.
    * The engine checks the mount first, and creates nothing.
    */
   private boolean hostPathExists(String path) {
@@ -123,7 +122,7 @@ record InventoryReader(EngineApi api, boolean local) {
     }
   }
 
-  /** Also takes the inspection, as a list has no restart policy and may show the image by ID. */
+  /** Needs the inspect response too, as a list has no restart policy and may show an image ID. */
   private static FoundContainer container(JsonNode listed, JsonNode inspected) {
     JsonNode labels = listed.path("Labels");
     String name = ContainerReader.parseListed(listed).name();
@@ -173,7 +172,6 @@ record InventoryReader(EngineApi api, boolean local) {
     return policy.isEmpty() || hasSucceeded ? "no" : policy + (retries > 0 ? ":" + retries : "");
   }
 
-  /** Returns the volumes and host paths of a listed container. */
   private static List<FoundContainer.Mounted> mounts(JsonNode listed) {
     return listed
         .path("Mounts")

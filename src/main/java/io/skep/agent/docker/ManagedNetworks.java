@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and removes the engine networks that implement the swarm's networks on this node. Each
- * has a label with its ID in the swarm, and the name of the swarm's network. If that name is taken,
- * an overlay's ID is appended. All other methods must be called within {@link #withLock}.
+ * Creates and removes the Docker Engine networks that implement the swarm's networks on this node.
+ * Each has a label with its ID in the swarm, and the name of the swarm's network. If that name is
+ * taken, an overlay's ID is appended. All other methods must be called within {@link #withLock}.
  */
 final class ManagedNetworks {
   private static final Duration RESERVATION_TTL = Duration.ofSeconds(30);
@@ -152,7 +152,7 @@ final class ManagedNetworks {
     return allRemoved;
   }
 
-  /** See {@link NetworkEngine#forwardsForSwarm}. */
+  /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
   boolean forwardsForSwarm() {
     return !networks.withLabel(TaskLabels.NETWORK_NO_ROUTER).isEmpty();
   }
@@ -220,9 +220,9 @@ final class ManagedNetworks {
   }
 
   /**
-   * Whether a network stays until the node leaves. The gateway and mesh bridges do, because
-   * firewall rules name their subnets. The exception is a mesh bridge with IPv6 from an earlier
-   * release, because it makes the engine turn on forwarding.
+   * Whether a network stays until the node leaves. {@code docker_gwbridge} (the gateway) and the
+   * routing mesh's bridge do, because firewall rules name their subnets. The exception is a mesh
+   * bridge with IPv6 from an earlier release, because it makes the engine turn on forwarding.
    */
   private static boolean isPermanent(JsonNode network) {
     String id = EngineNetworks.swarmId(network);

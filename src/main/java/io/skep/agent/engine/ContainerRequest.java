@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * The settings of a new container for a task. If all three lists of networks are empty, the
  * container joins the default bridge.
  *
- * @param name the container's name, unique on its engine
- * @param genericResources generic resources that the scheduler assigned to the task
  * @param logDriver null for the engine's default
  * @param hostPorts ports to publish on the node itself; with 0 the engine chooses the port
  * @param networks networks that already exist on the engine, such as {@code host}
@@ -33,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param mesh whether the container publishes ports in the routing mesh
  * @param files the mounts of the task's secrets and configs
  * @param publishing the node addresses on which ports are published
+ * @param devices the host devices that a label requests; none unless the leader authorized them
  * @param options options set through labels, with service references resolved to containers
  */
 public record ContainerRequest(
@@ -154,7 +153,6 @@ public record ContainerRequest(
         replacement);
   }
 
-  /** Returns a copy without overlay networks and without the routing mesh. */
   public ContainerRequest withoutOverlays() {
     return new ContainerRequest(
         name,

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The engine operations that the node's networking needs. The gateway network ({@code
+ * The Docker Engine operations that the node's networking needs. The gateway network ({@code
  * docker_gwbridge}) is the route to the outside for containers in overlays. All methods block, may
  * be interrupted, and throw {@link EngineException}.
  */
@@ -35,9 +35,7 @@ public interface NetworkEngine {
 
   /**
    * Connects a container to the gateway network or disconnects it, as its other networks require.
-   * Does nothing if the container is gone.
-   *
-   * @return whether the container is or was in an overlay network
+   * Does nothing if it is gone. Returns whether it is or was in an overlay network.
    */
   boolean reconcileGateway(String container);
 

@@ -1,6 +1,6 @@
 package io.skep.agent.memory;
 
-/** Faults that can be injected into a call. */
+/** Faults that can be injected into a call to the in-memory simulation of the Docker Engine. */
 public enum Fault {
   /** The request is lost: the engine does nothing, and the call fails. */
   NOT_HEARD,

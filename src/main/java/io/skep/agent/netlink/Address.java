@@ -20,7 +20,6 @@ public record Address(InetAddress ip, int prefixLength) {
             : Integer.parseInt(text.substring(slash + 1)));
   }
 
-  /** Returns {@code ::/0} or {@code 0.0.0.0/0}. */
   public static Address any(boolean ipv6) {
     return of(ipv6 ? "::/0" : "0.0.0.0/0");
   }

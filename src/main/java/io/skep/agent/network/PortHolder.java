@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the sockets that reserve published ports: a few in this process, larger numbers in a child
- * process. Each open file slows every process that the daemon starts; 10,000 cost 50 ms. The child
- * exits when its input closes, and so with the daemon. See {@link PortSockets} for socket names.
+ * process. Each open file slows every process that the Skep daemon starts; 10,000 cost 50 ms. The
+ * child exits when its input closes, and so with the daemon. Sockets are named {@code
+ * PROTOCOL/PORT/ADDRESS}; {@link PortSockets} defines the commands "+", "*" (open) and "-" (close).
  */
 final class PortHolder implements Closeable {
   private static final int MAX_IN_PROCESS = 200;
@@ -25,12 +26,10 @@ final class PortHolder implements Closeable {
   private final Set<String> inChild = new HashSet<>();
   private @Nullable Process child;
 
-  /** Whether the child process has died, and its sockets with it. */
   boolean hasChildDied() {
     return child != null && !child.isAlive();
   }
 
-  /** Closes all sockets except these. */
   void retainOnly(Set<String> names) throws IOException {
     List<String> closeInProcess = inProcess.stream().filter(name -> !names.contains(name)).toList();
     if (!closeInProcess.isEmpty()) {
@@ -49,8 +48,8 @@ final class PortHolder implements Closeable {
   /**
    * Opens the sockets that are not open yet, and returns those whose port is in use.
    *
-   * @param refusedBefore sockets for which lingering connections also count as use, as their
-   *     program may be restarting; for the others, only a listening socket counts
+   * @param refusedBefore sockets whose port also counts as in use while connections linger, as the
+   *     port's owner may be restarting; for the others, only a listening socket counts
    */
   Set<String> open(Collection<String> names, Set<String> refusedBefore) throws IOException {
     List<String> missing =

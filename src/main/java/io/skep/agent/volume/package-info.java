@@ -1,4 +1,4 @@
-/** Cluster (CSI) volumes on a node: finding drivers, mounting, and gating the start of tasks. */
+/** Cluster (CSI) volumes on a node: finding drivers, and mounting volumes before tasks start. */
 @NullMarked
 package io.skep.agent.volume;
 

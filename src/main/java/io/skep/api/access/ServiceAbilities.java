@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class ServiceAbilities {
   private ServiceAbilities() {}
 
-  /** Returns a subset of scale, update, logs, exec and history. */
+  /** Returns a subset of scale, update, logs, exec and history, given the swarm's state. */
   public static List<String> of(SwarmView view, ServiceSpec spec, Rights rights) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
     Predicate<Verb> may = verb -> rights.allows(new Action(verb, Kind.SERVICE, labels));

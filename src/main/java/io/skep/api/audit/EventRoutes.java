@@ -41,7 +41,7 @@ final class EventRoutes {
   private final Supplier<Audit> audit;
   private final Executor diskExecutor;
 
-  /** Creates the routes; the supplier throws {@link ApiException} if this is not a manager. */
+  /** {@code audit} throws {@link ApiException} if this node is not a manager. */
   EventRoutes(Gate gate, Supplier<Audit> audit, Executor diskExecutor) {
     this.gate = gate;
     this.audit = audit;
@@ -178,6 +178,7 @@ final class EventRoutes {
     if (query.flag("refused")) {
       return EventFilter.Category.REFUSED;
     }
+    // COMMANDS: the events that clients caused directly.
     return query.flag("commands") ? EventFilter.Category.COMMANDS : EventFilter.Category.ALL;
   }
 

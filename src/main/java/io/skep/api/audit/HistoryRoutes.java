@@ -122,7 +122,7 @@ public final class HistoryRoutes {
         .orElse(0L);
   }
 
-  /** Summarizes events in order, each against the swarm's state just before it. */
+  /** Summarizes events in order, each against the view (the swarm's state) just before it. */
   private static final class Summaries {
     private final LiveView live;
     private final SwarmHistory history;
@@ -138,7 +138,7 @@ public final class HistoryRoutes {
     }
 
     ObjectNode json(LoggedEvent event) {
-      if (event.recorded().event() instanceof EmptiedEvent) {
+      if (event.recorded().event() instanceof EmptiedEvent) { // its content was erased
         return EventJson.of(event, EventSummary.of(live.current(), event));
       }
       viewBefore =

@@ -57,7 +57,7 @@ public final class SwarmJoinService implements JoinService {
   private final InstantSource clock;
   private final IdSource ids;
 
-  /** Creates the service; {@code leader} supplies the leader's address if another node leads. */
+  /** {@code leader} supplies the leader's address if another node leads. */
   public SwarmJoinService(
       LocalManager manager,
       Supplier<Optional<InetSocketAddress>> leader,
@@ -105,7 +105,6 @@ public final class SwarmJoinService implements JoinService {
         .toList();
   }
 
-  /** Returns the managers as {@code docker info} lists them. */
   public static List<LocalNodeStatus.Manager> managersForInfo(LiveView view) {
     return managers(view).stream()
         .map(each -> new LocalNodeStatus.Manager(each.node(), each.address()))
@@ -134,7 +133,7 @@ public final class SwarmJoinService implements JoinService {
   }
 
   private Roster roster(SwarmView view, long knownRemovals) {
-    return new Roster(
+    return new Roster( // the managers, and the nodes removed since that log index
         view.removedNodes().lastIndex(),
         List.copyOf(manager.view().managers().keySet()),
         view.removedNodes().removedAfter(knownRemovals));

@@ -27,11 +27,7 @@ public interface SwarmEvents {
   /** Returns a finite stream of the events in a time span, bounds included, oldest first. */
   Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until);
 
-  /**
-   * Returns all events from now on, oldest first, each once; does not complete.
-   *
-   * @param since if set, events since that time come first, without a gap
-   */
+  /** Returns an endless stream of events, in order, each once: from {@code since}, or from now. */
   Source<SwarmEvent, NotUsed> following(Optional<Instant> since);
 
   /** Returns the filter for the events that the request's client may see. */

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection. Reads its requests and passes each to Skep's own handlers or to the
- * engine.
+ * A client's connection. Reads its requests and passes each to Skep's own handlers or to the Docker
+ * Engine.
  *
  * <p>Its thread keeps reading while a response is being sent, so it notices immediately when the
- * client disconnects. The connection to the engine is then closed too, so that the engine can stop
- * its work.
+ * client disconnects. The connection to the engine is then closed too, so that it can stop its
+ * work.
  */
 final class ClientConnection implements Runnable {
 
@@ -96,7 +96,7 @@ final class ClientConnection implements Runnable {
     onInputEnd();
   }
 
-  /** Handles the end of the client's input. Only a write shows whether it still reads. */
+  /** Handles the end of the client's input. The client may still be reading the response. */
   private void onInputEnd() {
     if (currentResponse != null && !currentResponse.isReusable()) {
       currentResponse.clientDone();
@@ -109,10 +109,7 @@ final class ClientConnection implements Runnable {
     }
   }
 
-  /**
-   * Handles a request or starts to forward it; returns false if the connection cannot be used for
-   * another one.
-   */
+  /** Handles or starts to forward a request; returns whether the connection stays usable. */
   private boolean dispatch(RequestHead head, ClientQuotas.Reservation memory) throws IOException {
     IncomingRequest request =
         new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), memory));
@@ -135,7 +132,7 @@ final class ClientConnection implements Runnable {
       refuse(refusal);
       return false;
     } catch (IOException broken) {
-      request.ended(0);
+      request.ended(0); // 0: no response was sent
       throw broken;
     } catch (RuntimeException bug) {
       request.ended(500);
@@ -145,7 +142,6 @@ final class ClientConnection implements Runnable {
     }
   }
 
-  /** Whether a request on this connection has authenticated the client. */
   boolean isAuthenticated() {
     return authenticated;
   }
@@ -231,10 +227,7 @@ final class ClientConnection implements Runnable {
     }
   }
 
-  /**
-   * Sends an error response while no exchange is running; the client may still be sending its
-   * request.
-   */
+  /** Sends an error response while none is in progress. The request may still be arriving. */
   private void refuse(ApiException refusal) {
     try {
       if (currentResponse instanceof ProxyExchange proxyExchange) {

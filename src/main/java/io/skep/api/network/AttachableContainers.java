@@ -115,7 +115,7 @@ public final class AttachableContainers {
         : CompletableFuture.failedFuture(cause);
   }
 
-  /** The creation of one container in swarm networks. */
+  /** The creation of one container. A random key identifies it, as it has no ID yet. */
   private final class Creation {
     private final ApiRequest request;
     private final Handler creation;
@@ -185,7 +185,7 @@ public final class AttachableContainers {
       return container;
     }
 
-    /** Connects the new container to the gateway network, or removes it if that fails. */
+    /** Connects the new container to {@code docker_gwbridge}; removes the container on failure. */
     private CompletionStage<ApiResponse> connectGateway(ApiResponse created) {
       Optional<ContainerAttachments> attachments = lifecycle.attachments();
       if (created.status() != 201 || attached.isEmpty() || attachments.isEmpty()) {
@@ -212,7 +212,6 @@ public final class AttachableContainers {
     }
   }
 
-  /** Allocates an address in one swarm network for a container. */
   record AddressRequest(SwarmLifecycle lifecycle, String network) {
     /**
      * Adds the address that the managers allocate to the container's endpoint settings.

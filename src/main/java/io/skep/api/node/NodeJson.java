@@ -35,11 +35,11 @@ final class NodeJson {
       json.writeStartObject();
       json.writeEndObject();
     } else {
-      // Docker's API has no fields for the release and the routes.
+      // Docker's API has no fields for the Skep release and the host's routes.
       json.writeObject(node.description().withRelease(null).withRoutes(List.of()));
     }
     NodeStatus status = node.status();
-    // Adds the conditions to the message, because "node inspect --pretty" shows only that.
+    // Adds the node's conditions (faults) to the message, as "inspect --pretty" shows only that.
     json.writeObjectField(
         "Status",
         new NodeStatus(status.state(), node.statusMessage().orElse(null), status.address()));

@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A request to create a container, converted for an engine older than API 1.48.
+ * A request to create a container, converted for a Docker Engine older than API 1.48.
  *
- * @param container the request, with at most one network
+ * @param container the request; with at most one network if the engine is older than API 1.44
  * @param otherNetworks the other networks, with the container's endpoint settings in each
  */
 record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetworks) {
@@ -82,7 +82,6 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetw
     }
   }
 
-  /** Throws if the endpoint has a gateway priority, which this engine would ignore. */
   static void rejectGatewayPriority(JsonNode endpoint, ApiVersion engine) {
     if (endpoint.path("GwPriority").asLong(0) != 0) {
       requireVersion("GwPriority", new ApiVersion(1, 48), engine);

@@ -23,10 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards requests to the local Docker Engine.
- *
- * <p>The engine's API version is checked regularly, because the engine may be upgraded while Skep
- * runs.
+ * Forwards requests to the local Docker Engine, and rechecks its API version, as it may be upgraded
+ * while Skep runs.
  */
 public final class EngineProxy implements PassThrough {
 
@@ -47,7 +45,6 @@ public final class EngineProxy implements PassThrough {
     return at(address, NodeLogins.NONE);
   }
 
-  /** Creates a proxy that can look up images with the node's own registry credentials. */
   public static EngineProxy at(ListenAddress address, NodeLogins logins) {
     return new EngineProxy(new EngineClient(address), logins);
   }

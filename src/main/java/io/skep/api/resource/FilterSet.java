@@ -42,7 +42,6 @@ public record FilterSet(Map<String, List<String>> values) {
     return filterValues.isEmpty() || anyMatch(filterValues, text.get()::equals);
   }
 
-  /** Like {@link #matchesExactly}, but ignores case. */
   public boolean matchesIgnoreCase(String kind, Supplier<String> text) {
     List<String> filterValues = of(kind);
     return filterValues.isEmpty() || anyMatch(filterValues, text.get()::equalsIgnoreCase);

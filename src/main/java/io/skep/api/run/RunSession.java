@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's session with a one-off task that has been assigned to a node: attaches to the
- * prepared container, starts it, and streams its output and outcome. One thread runs {@link
- * #serve}; other threads deliver input, resizes and signals.
+ * One client's session with a one-off task ({@code skep run}) that has been assigned to a node:
+ * attaches to the prepared container, starts it, and streams its output and outcome. One thread
+ * runs {@link #serve}; other threads deliver input, resizes and signals.
  */
 final class RunSession {
   private static final Logger LOG = LoggerFactory.getLogger(RunSession.class);
@@ -57,7 +57,7 @@ final class RunSession {
   /** Returns when the command has ended, the client has gone, or a detached command runs. */
   void serve(RunStream client) {
     try (task) {
-      task.keepLeaseAlive();
+      task.keepLeaseAlive(); // the leader removes a task whose lease expires
       client.sendCreated(task.id(), container.name(), node);
       task.current().stream()
           .flatMap(
@@ -172,7 +172,7 @@ final class RunSession {
   }
 
   /**
-   * Whether the container may have run on after its output stream ended. A node's daemon that stops
+   * Whether the container may have run on after its output stream ended. A Skep daemon that stops
    * closes the stream cleanly, and the command may exit before the daemon is back.
    */
   private boolean outlivedOutput(OutputCopier copier) {
@@ -193,7 +193,7 @@ final class RunSession {
   private void reconnect(RunStream client, OutputCopier ended) {
     try {
       if (container.endedAt().isEmpty()) {
-        // Reattach stdin only for a TTY, because the engine has closed any other stdin.
+        // Reattach stdin only for a TTY, because the Docker Engine has closed any other stdin.
         disconnect();
         incomplete = true;
         connect(client, request.attachStdin() && request.tty());

@@ -35,7 +35,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The routes for either secrets or configs; {@code K} is the type of their IDs. */
+/**
+ * The routes for either secrets or configs, both called payloads; {@code K} is the type of their
+ * IDs. "Sealed" means encrypted.
+ */
 public final class PayloadRoutes<K extends Comparable<K>> {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}");
 
@@ -58,6 +61,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+    // A malformed parameter gets status 500.
     FilterSet filters = new FilterSet(request.filters(500)).requireKnown(kind.supportedFilters());
     ActiveSwarm swarm = gate.manager();
     Kind accessKind = kind.entityKind() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG;

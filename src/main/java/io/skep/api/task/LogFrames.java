@@ -56,7 +56,6 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
             .collect(Collectors.joining(","));
   }
 
-  /** Encodes the reason why the logs of a task cannot be read. */
   ByteString error(String reason) {
     byte[] text = ("Error grabbing logs: " + reason + "\n").getBytes(UTF_8);
     return frame(SYSTEM_ERROR, new byte[0], text);

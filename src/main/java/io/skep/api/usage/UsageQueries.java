@@ -34,7 +34,7 @@ public final class UsageQueries {
 
   private record ForwardedQuery(List<NodeId> nodes, AgentQuestion question) {}
 
-  /** The agents' responses, by node ID. */
+  /** The responses by node ID. An agent is the part of Skep that runs tasks on a node. */
   record Answers(Map<String, AgentAnswer> nodes) {}
 
   private final Gate gate;

@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * The body of a what-if request: a time range to replay, and the changes to simulate. All methods
- * throw {@link ApiException} 400 if the body is malformed.
+ * The body of a what-if request: a range of the swarm's history to replay, and the changes to
+ * simulate. All methods throw {@link ApiException} 400 if the body is malformed.
  */
 record WhatIfRequest(JsonNode json) {
 
@@ -50,11 +50,7 @@ record WhatIfRequest(JsonNode json) {
     return json.hasNonNull(name) ? Optional.of(json.get(name).asText()) : Optional.empty();
   }
 
-  /**
-   * Returns the changes to simulate. They may name nodes and services of either view.
-   *
-   * @param version the API version in which the service specs are written
-   */
+  /** Returns the changes, which may name objects that exist at the range's start or now. */
   Changes changes(SwarmView start, SwarmView now, ApiVersion version, Limits limits) {
     Set<NodeId> removedNodes = new HashSet<>();
     for (JsonNode name : list("withoutNodes")) {

@@ -48,7 +48,7 @@ final class Comparison {
     this.masking = masking;
   }
 
-  /** Returns the differences. Those in notation only are returned if there are no others. */
+  /** Returns the differences, or, if there are no real ones, those in notation only. */
   static List<Difference> of(
       JsonNode from, JsonNode to, UnaryOperator<String> networkNames, Masking masking) {
     Comparison comparison = new Comparison(networkNames, masking);
@@ -91,6 +91,7 @@ final class Comparison {
     from.fieldNames().forEachRemaining(fields::add);
     fields.forEach(field -> compare(location.child(field), from.path(field), to.path(field)));
     if (differences.size() + notationOnly.size() == countBefore && isAbsent(from) != isAbsent(to)) {
+      // Fields.words turns "StopSignal" into "stop signal".
       String name = location.name().isEmpty() ? Fields.words(location.field()) : location.name();
       notationOnly.add(
           Difference.of(
@@ -177,7 +178,7 @@ final class Comparison {
   /** Indexes variables by name. Of duplicates the last wins, as it does in the container. */
   private static JsonNode byName(JsonNode variables) {
     ObjectNode byName = JsonNodeFactory.instance.objectNode();
-    for (String variable : Fields.words(variables)) {
+    for (String variable : Fields.words(variables)) { // words: the array's strings
       String[] sides = variable.split("=", 2);
       byName.put(sides[0], sides.length == 1 ? null : sides[1]);
     }
@@ -200,7 +201,7 @@ final class Comparison {
     }
     removePairs(old, current, Entry::title, (one, other) -> compareEntries(location, one, other));
     for (int i = 0; i < Entry.MAX_IDENTITIES; i++) {
-      int rank = i;
+      int rank = i; // Pairs by each matching key, the most reliable first.
       removePairs(
           old,
           current,

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Selects the archived events that also stay in the managers' log, so that existing objects keep
- * their names, recent revisions and causes. Their number depends on the size of the swarm, not on
- * its age.
+ * Selects the archived events that also stay in the managers' log, so that the objects in the view
+ * (the swarm's state) keep their names, recent revisions and the causes of their state. The number
+ * of these events depends on the size of the swarm, not on its age.
  */
 public final class KeptEvents {
   public static final int RECENT_PER_OBJECT = 100;
@@ -38,10 +38,8 @@ public final class KeptEvents {
   private final Map<String, Long> lastOfType = new HashMap<>();
 
   /**
-   * Creates a selection for the events up to the view's index.
-   *
-   * @param idempotencyTtl how long requests with an idempotency key are remembered
-   * @param recentPerObject how many of an object's latest events stay, besides its first
+   * Selects from the events up to the view's index. An object keeps its first event and its {@code
+   * recentPerObject} latest; a request with an idempotency key stays for {@code idempotencyTtl}.
    */
   public KeptEvents(SwarmView view, Instant now, Duration idempotencyTtl, int recentPerObject) {
     this.view = view;
@@ -76,18 +74,18 @@ public final class KeptEvents {
   private boolean isNeeded(EntityKind kind, StoredEvent event) {
     String id = event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
     return switch (kind) {
-      case SWARM, ACCESS, TERM -> true;
-      case HISTORY -> id.equals(HistoryRemoved.ID);
+      case SWARM, ACCESS, TERM -> true; // the swarm, its access policy, and Raft terms
+      case HISTORY -> id.equals(HistoryRemoved.ID); // records of pruned history
       case NODE -> view.nodes().containsKey(new NodeId(id));
       case SUBSCRIPTION -> view.shared().subscriptions().containsKey(new SubscriptionId(id));
-      case MOVE -> view.shared().moves().get(new MoveId(id)).isPresent();
+      case MOVE -> view.shared().moves().get(new MoveId(id)).isPresent(); // a move of volumes
       case SERVICE, TASK, SECRET, CONFIG, NETWORK, VOLUME, DEPLOYMENT ->
           !view.isGone(event.persistenceId());
       case REQUEST ->
           isYoungerThan(event, ENTITY_CACHE_TIME)
               || (!event.type().equals("request-served") && isYoungerThan(event, idempotencyTtl));
       case EXEC -> isYoungerThan(event, ENTITY_CACHE_TIME);
-      case DATA, REFUSAL -> false;
+      case DATA, REFUSAL -> false; // reports on local volumes, and refused commands
     };
   }
 
@@ -95,7 +93,6 @@ public final class KeptEvents {
     return event.writtenAt().plus(age).isAfter(now);
   }
 
-  /** Returns the indexes of the events that stay. */
   public Set<Long> indexes() {
     Set<Long> all = new HashSet<>(kept);
     recent.values().forEach(all::addAll);

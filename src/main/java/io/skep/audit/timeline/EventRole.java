@@ -39,7 +39,7 @@ public enum EventRole {
   OUTCOME,
   ROUTINE;
 
-  /** Returns the role of an event, given the view before it. */
+  /** Returns the role of an event, given the swarm's state before it. */
   public static EventRole of(SwarmView before, LoggedEvent logged) {
     if (isAction(logged)) {
       return ACTION;
@@ -47,13 +47,14 @@ public enum EventRole {
     return switch (logged.recorded().event()) {
       case CommandRefused _,
           DeploymentEvent.DeploymentFailed _,
-          MoveEvent.MoveAbandoned _,
+          MoveEvent.MoveAbandoned _, // a move of volumes to another node
           DataEvent.VolumeLost _,
-          DataEvent.VolumeGivenUp _,
+          DataEvent.VolumeGivenUp _, // a lost volume is replaced with an empty one
           VolumeEvent.VolumeFailed _,
           SubscriptionEvent.DeliveryStopped _ ->
           FAILURE;
       case DeploymentEvent.StepFinished step -> failureIf(step.problem() != null);
+      // Lists the containers that write to one volume concurrently; empty once that has ended.
       case DataEvent.SecondWritersSeen it -> it.containers().isEmpty() ? OUTCOME : FAILURE;
       case DeploymentEvent.DeploymentEnded _ -> OUTCOME;
       case ServiceEvent.ServiceRolledBack _ -> failureIf(!isDeploymentStep(logged));
@@ -75,8 +76,8 @@ public enum EventRole {
   }
 
   /**
-   * Whether a client requested the event. A deployment is one action, however many objects and tags
-   * it changes. Signing in is not an action.
+   * Whether a client requested the event. A stack deployment is one action, however many objects
+   * and image tags it changes. Signing in to the dashboard is not an action.
    */
   static boolean isAction(LoggedEvent logged) {
     return EventFilter.isInCategory(EventFilter.Category.COMMANDS, logged)
@@ -107,6 +108,7 @@ public enum EventRole {
 
   private static boolean isTaskFailure(SwarmView before, LoggedEvent logged, TaskStatus status) {
     return switch (TaskOutcome.of(status)) {
+      // WITHDRAWN: taken off a faulty node
       case CRASHED, REJECTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> true;
       case EVICTED, NODE_LOST, STOPPED -> false;
       case NOT_ENDED ->

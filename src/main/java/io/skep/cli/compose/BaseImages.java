@@ -32,9 +32,8 @@ record BaseImages(Map<String, String> tags) {
           "(?im)(^(?:\\xEF\\xBB\\xBF)?[ \\t]*FROM(?:[\\s\\\\]+--\\S+)*[\\s\\\\]+|--from=|--mount=\\S*?\\bfrom=)([^\\s,]+)");
 
   /**
-   * Rewrites a service's {@code build}. A changed Dockerfile is written to {@code copy}.
-   *
-   * @param variables supplies the values of build arguments that have none
+   * Rewrites a service's {@code build}, and writes a changed Dockerfile to {@code copy}. Build
+   * arguments without a value take it from {@code variables}.
    */
   void applyTo(ObjectNode build, Path copy, UnaryOperator<String> variables) throws IOException {
     Map<String, String> arguments = new HashMap<>();

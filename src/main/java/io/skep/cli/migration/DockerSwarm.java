@@ -91,7 +91,8 @@ record DockerSwarm(ApiClient engine, Progress progress) {
 
   /**
    * Restarts the stopped tasks, and returns the plan. Services with volumes are scaled up in rounds
-   * with one active node each, because Docker Swarm's scheduler ignores volumes.
+   * with one active node each, because Docker Swarm's scheduler ignores volumes. The saved {@code
+   * doubts} are the slots whose data has an unknown location.
    */
   ReturnPlan restart(SavedSwarm saved) {
     Inventory old = saved.inventory();
@@ -149,7 +150,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     return Objects.requireNonNull(saved.services().get(service)).spec().isGlobal();
   }
 
-  /** Scales services up, and records in the plan those that do not reach their replicas. */
+  /** Scales services up, and records in the plan those with too few wanted or started tasks. */
   private void scaleUp(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
     // Scale twice, so that the previous spec, which a rollback restores, also has all replicas.
     for (int update = 0; update < 2; update++) {
@@ -244,7 +245,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         && activeTasks.stream().noneMatch(task -> task.node().isEmpty());
   }
 
-  /** Also restores the saved {@link DataHosts#LABEL}, which the next migration reads. */
+  /** Also restores the label that names the hosts with the data; the next migration reads it. */
   private void scale(Inventory saved, String service, long replicas) {
     Optional<String> hosts =
         Objects.requireNonNull(saved.services().get(service)).spec().label(DataHosts.LABEL);

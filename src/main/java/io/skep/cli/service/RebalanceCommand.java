@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep rebalance}: moves tasks to nodes that have fewer. */
+/** {@code skep rebalance}: moves tasks to nodes that have fewer. In scripts, it does not ask. */
 @Command(
     name = "rebalance",
     description = "Move tasks to nodes that have fewer, using each service's update settings.")

@@ -54,7 +54,10 @@ import org.apache.pekko.stream.SystemMaterializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts and stops the manager part of this node: its journal, its view and its control port. */
+/**
+ * Starts and stops the manager part of this node: its journal (the replicated event log), its view
+ * (the swarm's state, built from that log) and its control port, to which other nodes connect.
+ */
 public final class SwarmManager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmManager.class);
 
@@ -84,10 +87,8 @@ public final class SwarmManager implements AutoCloseable {
   private final IdSource ids = new IdSource(new SecureRandom());
 
   /**
-   * Opens the journal, then the control port.
-   *
-   * @param start how a new journal gets its Raft group
-   * @throws StartupException if either cannot be opened
+   * Opens the journal, then the control port; throws {@link StartupException} if either fails.
+   * {@code start} says how a new journal gets its Raft group.
    */
   public SwarmManager(
       NodeContext context,
@@ -129,7 +130,7 @@ public final class SwarmManager implements AutoCloseable {
                     context.credentials().identity().node(),
                     system.view(),
                     context.settings().membership().session(),
-                    gossip.cells()),
+                    gossip.cells()), // cells: groups of nodes that gossip among themselves
                 "gate",
                 Props.empty());
     this.leaderAnnouncer =
@@ -210,7 +211,7 @@ public final class SwarmManager implements AutoCloseable {
         history.growth()::measure);
   }
 
-  /** The last measured growth of the log; does not block. */
+  /** The last forecast of the log's growth on disk; does not block. */
   public DiskForecast diskOutlook() {
     return history.growth().latest();
   }
@@ -226,7 +227,7 @@ public final class SwarmManager implements AutoCloseable {
     system.handOver();
   }
 
-  /** The clocks of all nodes; only up to date on the leader. */
+  /** The clock offsets of all nodes; only up to date on the leader. */
   public NodeClocks clocks() {
     return leader.clocks;
   }
@@ -239,7 +240,6 @@ public final class SwarmManager implements AutoCloseable {
     return nodeAuthorizer;
   }
 
-  /** Whether the given node is a manager in this manager's view. */
   public boolean isManager(NodeId id) {
     var node = system.view().current().node(id);
     return node.isPresent() && node.get().value().managerStatus() != null;

@@ -16,7 +16,10 @@ import io.skep.raft.GroupConfig;
 import java.io.IOException;
 import java.time.Duration;
 
-/** The ways in which a {@link SwarmNode} starts, and what each writes to the disk first. */
+/**
+ * The ways in which a {@link SwarmNode} starts, and what each writes to the disk first. In the
+ * stored state, {@code member} means that a manager has joined the Raft group.
+ */
 final class NodeStart {
   /** The timeout for becoming the leader of a new swarm and storing its first objects. */
   static final Duration BOOTSTRAP_TIMEOUT = Duration.ofSeconds(60);
@@ -36,6 +39,7 @@ final class NodeStart {
             state,
             nodeKeys,
             daemon,
+            // FOUND: founds a group if the log is new
             state.member() ? GroupConfig.Start.FOUND : GroupConfig.Start.JOIN);
     swarmNode.start();
     if (state.member()) {

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds a new manager to the Raft group: fetches the shared keys, then asks the leader to add this
- * manager. The methods block.
+ * Adds a new manager to the Raft group: fetches the encryption keys that all managers share, then
+ * asks the leader to add this manager. The methods block.
  */
 final class RaftGroupJoin {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroupJoin.class);
@@ -59,7 +59,7 @@ final class RaftGroupJoin {
     ControlSettings withLargeBody = settings.control().withMaxBody(NodeKeys.Shared.MAX_BYTES);
     ControlClient client = ControlClient.of(system, credentials, peer -> true, withLargeBody);
     NodeKeys.Shared shared = new RaftGroupJoin(client).requestKeys(managers);
-    JournalLocation.requireSame(shared.at(), settings.all());
+    JournalLocation.requireSame(shared.at(), settings.all()); // at: the journal's location
     nodeKeys.installShared(shared);
   }
 
@@ -80,13 +80,13 @@ final class RaftGroupJoin {
     }
   }
 
-  /** Asks the leader to add this manager; throws {@link ControlException} if that fails. */
+  /** Sends {@link Ready} to the leader, whose {@link Taken} means "added"; throws on failure. */
   void join(SwarmState state, List<String> managers) throws InterruptedException {
     Ready ready =
         new Ready(
             new AdvertiseAddress.HostPort(state.advertiseAddress(), state.raftPort()).toString(),
             state.advertised(),
-            Release.CURRENT.format());
+            Release.CURRENT.format()); // the newest storage format that it can read
     Taken response =
         requests.firstResponse(
             requests.withLeaderFirst(managers),
@@ -96,10 +96,8 @@ final class RaftGroupJoin {
   }
 
   /**
-   * Retries {@link #join} in the background until it succeeds.
-   *
-   * @param blocker why this manager may not join the group yet; empty if it may
-   * @return the thread that runs the attempts; interrupt it to stop
+   * Retries {@link #join} in the returned thread until it succeeds or is interrupted. Waits while
+   * {@code blocker} returns a reason why this manager may not join the group yet.
    */
   Thread joinInBackground(
       Supplier<SwarmState> state,
@@ -129,11 +127,7 @@ final class RaftGroupJoin {
             });
   }
 
-  /**
-   * Polls the managers in the background until they assign this node the given role.
-   *
-   * @return the polling thread; interrupt it to stop
-   */
+  /** Polls in the returned thread until this node is assigned the role; interrupt it to stop. */
   Thread awaitRole(Supplier<SwarmState> state, NodeRole role, Runnable onAssigned) {
     return Thread.ofVirtual()
         .name("group-exit")

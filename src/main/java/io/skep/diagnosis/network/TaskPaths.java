@@ -15,9 +15,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses the tasks that each node probes, and reports the paths that lost packets. */
+/**
+ * Chooses the tasks that each node probes in a network check, and reports the paths that lost
+ * packets. A {@link TaskEnd} is an echo socket in a task's network namespace.
+ */
 final class TaskPaths {
-  /** Beyond this, a node probes only the nodes after it, so that each is probed by some. */
+  /** At this limit, a node probes only the next nodes in a ring, so that all nodes get probes. */
   static final int MAX_PROBES_PER_NODE = 256;
 
   private static final String HOSTS_DOCS = "docs/reference/hosts.md";
@@ -59,12 +62,8 @@ final class TaskPaths {
   }
 
   /**
-   * Returns one fault for each pair of nodes and each network or port.
-   *
-   * @param nodes the nodes that completed the check, by ID
-   * @param lost the lost probes, by sending node
-   * @param stoppedTasks the tasks that stopped during the check, by node
-   * @param networks the names of networks, by ID
+   * Returns one fault for each pair of nodes and each network or port. The {@code nodes} are those
+   * that completed the check. All maps are keyed by node ID or network ID.
    */
   static List<BrokenPath> brokenPaths(
       Map<String, Peer> nodes,

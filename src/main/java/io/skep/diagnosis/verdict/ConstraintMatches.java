@@ -14,10 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many nodes meet the placement constraints of a spec.
- *
- * @param available how many nodes are ready and active
- * @param fitting how many available nodes meet all constraints
+ * How many nodes are {@code available} (ready and active), and how many of these are {@code
+ * fitting}: they meet all placement constraints of a spec.
  */
 public record ConstraintMatches(int available, int fitting, List<Match> constraints) {
   /** A constraint as written, and how many available and unavailable nodes meet it. */

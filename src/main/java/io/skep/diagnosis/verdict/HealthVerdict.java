@@ -88,7 +88,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
         verdict.task());
   }
 
-  /** Returns the verdict of a node, given the number of its tasks that have not ended. */
+  /** Returns a node's verdict; {@code tasks} have not ended. Its conditions are reported faults. */
   public static HealthVerdict ofNode(Node node, long tasks) {
     String message = node.statusMessage().orElse("");
 
@@ -100,7 +100,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     }
     if (!node.isReady()) {
       return new HealthVerdict(
-          node.isSilent()
+          node.isSilent() // has stopped responding, but is not down yet
                   || message.endsWith(NodeStatus.TASKS_KEPT_SUFFIX)
                   || node.isUnreachableManager()
                   || !node.conditions().isEmpty()

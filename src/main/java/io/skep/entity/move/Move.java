@@ -42,6 +42,7 @@ public record Move(
     return spec.parts().get(Math.min(part, spec.parts().size() - 1));
   }
 
+  /** Returns the parts that have yet to move; none if the move was aborted. */
   public List<MoveSpec.Part> remainingParts() {
     return phase.isBeforeSwitch() ? spec.parts().subList(part, spec.parts().size()) : List.of();
   }
@@ -53,7 +54,7 @@ public record Move(
     if (phase.stopsTasks()) {
       all.add(new BlockedCopy(spec.from(), currentPart()));
     }
-    if (phase.stopsTasks() || phase == MovePhase.DISCARDING) {
+    if (phase.stopsTasks() || phase == MovePhase.DISCARDING) { // the target's copy
       all.add(new BlockedCopy(currentPart().to(), currentPart()));
     }
     return all;

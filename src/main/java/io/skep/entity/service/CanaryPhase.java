@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * up to {@code stable} an old task, from {@code since} a canary, in between a superseded canary.
  *
  * @param stable the last revision before any canaries
- * @param since the revision that introduced the spec of the current canaries
- * @param startedAt the time of that revision
+ * @param since the revision, made at {@code startedAt}, with the spec of the current canaries
  * @param promotedAt null until the canaries are promoted
  */
 public record CanaryPhase(
@@ -32,8 +31,8 @@ public record CanaryPhase(
   }
 
   /**
-   * Returns the stable spec after an update while canaries await promotion. A scaling is meant for
-   * the serving tasks, so it applies immediately and outlives the canaries.
+   * Returns the stable spec after an update while canaries await promotion. A change of the replica
+   * count is meant for the old tasks, so it applies immediately and outlives the canaries.
    */
   static @Nullable ServiceSpec stableAfter(Service before, ServiceUpdated event) {
     ServiceSpec stable = before.previousSpec();
@@ -44,7 +43,6 @@ public record CanaryPhase(
         : stable;
   }
 
-  /** Returns the status {@code updating} with this message. */
   public UpdateStatus status(String message) {
     return new UpdateStatus(UpdateState.UPDATING, startedAt, null, message);
   }

@@ -13,7 +13,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the event for an accepted service update, whether a user's or an automatic one. */
+/**
+ * Builds the event for an accepted service update, by a user or automatic (schedule, autoscaling,
+ * image tracking, rebalancing). A {@link Minor} update leaves the application unchanged: an
+ * OPERATION scales, stops, starts, reruns or resumes; a NOTE only records new credentials or the
+ * replica count that the user declared for an autoscaled service.
+ */
 final class ServiceUpdates {
   private ServiceUpdates() {}
 
@@ -31,9 +36,9 @@ final class ServiceUpdates {
             || AutomatedSpecs.isDeployAfterRebalance(service, update)
             || service.awaitsPromotion();
     if (automated && next.equals(current)) {
-      // An edit resumes a paused update, as in Swarm; a deploy does not, because deploys are often
-      // repeated unattended. An edit also clears the status of a finished rollback, which a waiting
-      // client would mistake for its own outcome.
+      // An edit of the current spec resumes a paused update, as in Swarm; a deploy does not,
+      // because deploys are often repeated unattended. An edit also clears the status of a finished
+      // rollback, which a waiting client would mistake for its own outcome.
       boolean resumes =
           update.source() == Source.EDITED && (service.hasPaused() || service.hasRolledBack());
       if (!resumes
@@ -53,7 +58,6 @@ final class ServiceUpdates {
             next, update.registryAuth(), null, null, declared, minor, step, update.rest()));
   }
 
-  /** Returns the event of an automatic change. */
   static ServiceUpdated of(Service service, ChangeAutomatically change) {
     Kind kind = change.kind();
     long revision = service.revision() + 1;
@@ -102,7 +106,7 @@ final class ServiceUpdates {
         && !Objects.equals(declared.replicas(), service.automation().declaredReplicas());
   }
 
-  /** Whether a deploy repeating these replicas keeps the autoscaled count even if unrecorded. */
+  /** Whether a deploy that repeats this count keeps the autoscaled one, even without the NOTE. */
   private static boolean canSkipRecording(Service service, @Nullable Replicated declared) {
     return declared == null
         || declared.replicas() == null

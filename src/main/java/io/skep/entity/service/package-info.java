@@ -1,4 +1,4 @@
-/** The service entity. */
+/** The event-sourced service entity: its state, commands and events. */
 @NullMarked
 package io.skep.entity.service;
 

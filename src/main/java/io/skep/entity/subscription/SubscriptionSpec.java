@@ -8,11 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param webhook null if the subscriber reads the events itself
  */
 public record SubscriptionSpec(String name, EventSelection events, @Nullable Webhook webhook) {
-  /**
-   * Where the leader sends the events.
-   *
-   * @param url http or https
-   * @param retrySeconds how long an event is retried before it counts as undelivered; at least 1
-   */
+  /** The HTTP(S) target of events. An event is retried for {@code retrySeconds}, at least 1. */
   public record Webhook(String url, long retrySeconds) {}
 }

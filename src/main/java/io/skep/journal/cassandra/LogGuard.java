@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a manager from continuing a log from which Cassandra has lost events.
+ * Prevents a manager from continuing an event log from which Cassandra has lost events.
  *
- * <p>It compares Cassandra with the newest event that this manager has seen and with the loss
- * reports of other managers, and incrementally scans (scrubs) the whole log for gaps. A loss stays
- * in effect until the rows are restored. Used by the journal's thread.
+ * <p>It compares Cassandra with the newest event in this manager's copy of the log's tail and with
+ * the loss reports of other managers, and incrementally scans (scrubs) the whole log for gaps. A
+ * loss stays in effect until the rows are restored. Used by the journal's thread.
  */
 final class LogGuard {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -27,9 +27,6 @@ final class LogGuard {
   private long indexAtLastCheck = -1;
   private long scrubbedUpTo;
 
-  /**
-   * @param node this manager's name in its reports
-   */
   LogGuard(CommitTracker commits, LocalTail localTail, String node) {
     this.commits = commits;
     this.localTail = localTail;
@@ -61,7 +58,7 @@ final class LogGuard {
     }
     var check = new LogCheck(tables);
     var previousLoss = knownLoss.get();
-    // Prefer to report a missing end of the log over the part of it that a read encountered.
+    // Prefer to report the whole lost end of the log, not just the part that a read has missed.
     var loss =
         Optional.ofNullable(previousLoss)
             .flatMap(
@@ -77,11 +74,7 @@ final class LogGuard {
     localTail.syncAndTrim();
   }
 
-  /**
-   * Checks that the log really ends where this manager is about to begin its term.
-   *
-   * @throws EventsLostException if there are later events, or a manager has seen later ones
-   */
+  /** Throws if, at the start of a leader's term, later events exist or a manager has seen some. */
   void requireNoLaterEvents(Tables tables) {
     var check = new LogCheck(tables);
     var lastSeen = localTail.lastSeen();

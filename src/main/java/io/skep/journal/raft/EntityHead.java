@@ -1,12 +1,11 @@
 package io.skep.journal.raft;
 
 /**
- * The latest sequence numbers of a persistent entity, stored apart from its events.
+ * The latest sequence numbers of a persistent entity, stored apart from its events; 0 for none.
  *
- * @param highestSequenceNr the highest sequence number ever written, retained after deletes; 0 for
- *     none
- * @param deletedTo recovery ignores events up to this sequence number; 0 for none
- * @param newestSnapshot the highest sequence number of a snapshot that may exist; 0 for none
+ * @param highestSequenceNr the highest sequence number ever written, retained after deletes
+ * @param deletedTo recovery ignores events up to this sequence number
+ * @param newestSnapshot the highest sequence number of a snapshot that may exist
  * @param hasArchivedEvents whether some events have moved to an archive; serialized only if true
  */
 record EntityHead(

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Implements {@link EventLog} on the RocksDB store, with a cache of the latest events. Up to the
- * index {@link #lastArchivedIndex}, most events have moved to an archive, so the log has gaps.
+ * Implements {@link EventLog} on the RocksDB store, with a cache of the latest events. Up to {@link
+ * #lastArchivedIndex}, all but a few retained events have moved to an archive, so the log has gaps.
  */
 final class StoreEventLog implements EventLog {
 
@@ -89,8 +89,8 @@ final class StoreEventLog implements EventLog {
   }
 
   /**
-   * Converts a row to an event. An event in the archived range is marked as detached if its entity
-   * has lost events to the archive, or was removed entirely since the row was read.
+   * Converts a row to an event. An event in the archived range is KEPT, or else DETACHED if its
+   * entity has lost events to the archive, or was removed entirely since the row was read.
    */
   private StoredEvent toEvent(EventStore.IndexedRow indexed, long lastArchivedIndex) {
     var event = reader.event(indexed);
@@ -153,7 +153,7 @@ final class StoreEventLog implements EventLog {
   void onApplied(List<EventStore.IndexedRow> events) {
     if (!subscriptions.isEmpty()) {
       for (var each : events) {
-        int size = each.row().body().payload().sealed().length;
+        int size = each.row().body().payload().sealed().length; // encrypted size
         // Large events are not cached, so that a page from the cache is small.
         if (size <= EventStore.LARGE_EVENT_BYTES) {
           recent.add(reader.event(each), size);

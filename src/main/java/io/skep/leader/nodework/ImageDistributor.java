@@ -52,9 +52,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * Why a node does not have an image.
-   *
-   * @param permanent true if the node tried and failed; false if its daemon may only be restarting
+   * Why a node lacks an image: permanent if it tried and failed, not if it may only be restarting.
    */
   record ImageFailure(String reason, boolean permanent) {}
 
@@ -92,7 +90,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
       }
       Reply<AgentAnswer.Pulled> pulled =
           nodes.ask(node, new AgentQuestion.PullImage(image, auth), PULL_TIMEOUT, isNeeded);
-      if (pulled.answer() != null) {
+      if (pulled.answer() != null) { // there(): whether the node has the image
         return pulled.answer().there()
             ? Optional.empty()
             : Optional.of(pullFailure(node, image, auth));
@@ -121,16 +119,15 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
     return new AgentAnswer.Pulled(true).equals(retain(node, image, "").answer());
   }
 
-  /** Asks the node to retain the image if it has it. A failure text fails the waiting tasks. */
+  /** Asks the node to keep the image if it has it. A non-empty failure fails its waiting tasks. */
   Reply<AgentAnswer.Pulled> retain(NodeId node, PinnedImage image, String failure) {
     return nodes.ask(node, new AgentQuestion.KeepImage(image, failure), REPLY_TIMEOUT);
   }
 
   /**
-   * Runs a delivery until it finishes or is no longer needed.
-   *
-   * @param causeIndex the log index of the event that caused the delivery
-   * @return the error text, "" on success, or an empty Optional if the delivery was cancelled
+   * Runs a delivery until it finishes or is no longer needed. Returns the error text, "" on
+   * success, or an empty Optional if cancelled. {@code causeIndex} is the log index of the causing
+   * event.
    */
   Optional<String> run(
       PinnedImage image, ImageDelivery delivery, long causeIndex, BooleanSupplier isNeeded) {
@@ -171,7 +168,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
   /** Transfers the image. If another job is sending it to the same node, waits for that first. */
   private Transfers.Outcome send(
       PinnedImage image, Route route, long causeIndex, BooleanSupplier isNeeded) {
-    Cargo cargo = new ImageCargo(image);
+    Cargo cargo = new ImageCargo(image); // what the transfer carries
     TransferProgress.Progress start =
         new TransferProgress.Progress(route.from(), route.to(), cargo, 0, 0);
     boolean hasWaited = false;

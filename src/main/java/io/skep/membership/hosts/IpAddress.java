@@ -26,7 +26,6 @@ public record IpAddress(String text) {
     }
   }
 
-  /** Whether a text is a subnet such as {@code 10.0.0.0/24}. */
   public static boolean isSubnet(String cidr) {
     String[] parts = cidr.split("/", -1);
     return parts.length == 2
@@ -53,7 +52,7 @@ public record IpAddress(String text) {
     return commonBits(new IpAddress(parts[0])) >= Integer.parseInt(parts[1]);
   }
 
-  /** Returns the length of the common prefix in bits; -1 if the address families differ. */
+  /** In bits; -1 if the address families differ. */
   public int commonBits(IpAddress other) {
     return isIpv6() == other.isIpv6() ? bits() - number().xor(other.number()).bitLength() : -1;
   }

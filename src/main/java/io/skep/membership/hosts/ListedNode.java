@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A node as returned by a manager's {@code GET /nodes}.
- *
- * @param isManager whether the role in the node's spec is manager
- * @param isReachable whether the node is a Raft member that the leader can reach
+ * A node as returned by a manager's {@code GET /nodes}. {@code isManager} is the role in its spec;
+ * {@code isReachable} means that it is a Raft member that the leader can reach.
  */
 public record ListedNode(
     String id,
@@ -42,7 +40,6 @@ public record ListedNode(
         labels);
   }
 
-  /** Whether the node is ready and, if it is a manager, reachable. */
   public boolean isUp() {
     return state.equals("ready") && (isReachable || !isManager);
   }

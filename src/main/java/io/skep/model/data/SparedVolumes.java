@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 /**
  * The volumes of a node that {@code docker volume prune} must skip, because services need them.
  *
+ * @param expected the leader's records of this node's volumes
  * @param prunesNamed whether the prune includes named volumes. If not, all expected volumes are
  *     skipped, because a volume retained for a slot counts as named even after its service is gone.
  */
@@ -24,7 +25,7 @@ public record SparedVolumes(List<ExpectedVolume> expected, boolean prunesNamed) 
     return expected.stream().noneMatch(this::isSpared);
   }
 
-  /** Whether to skip the volume. A renamed copy without its own entry follows its original. */
+  /** Whether to skip the volume. A renamed copy without a record is skipped if its original is. */
   public boolean contains(String name) {
     Matcher copy = RENAMED_COPY.matcher(name);
     return expected.stream()

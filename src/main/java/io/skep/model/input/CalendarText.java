@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses dates, times of day and ISO weeks.
+ * Parses dates, times of day and ISO weeks, each into an inclusive range of instants.
  *
  * <p>CLI tables truncate times to seconds, so {@code 2026-01-31 10:00:00} and {@code 10:00:00} mean
  * that whole second. A time with a {@code T} is exact, because scripts record one before a change
@@ -103,7 +103,6 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         .orElseThrow(() -> new DateTimeException(start));
   }
 
-  /** Whether the match has a date or a time of day. A bare number is neither. */
   private static boolean isComplete(Matcher match) {
     return match.group("day") != null
         || match.group("minute") != null

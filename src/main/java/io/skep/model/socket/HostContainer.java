@@ -7,14 +7,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** A container as its host's engine describes it. */
+/** A container as the Docker Engine of its host describes it. */
 public record HostContainer(
     String id, String name, Map<String, String> labels, boolean running, Instant created) {
   public HostContainer {
     labels = Immutable.sortedOrEmpty(labels);
   }
 
-  /** Returns the value of a label, or an empty string. */
   public String label(String key) {
     return labels.getOrDefault(key, "");
   }
@@ -38,7 +37,7 @@ public record HostContainer(
     return ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE));
   }
 
-  /** Whether Compose created it for the equivalent of this stack service, by the given time. */
+  /** Whether Compose created this container, by that time, for what became this stack service. */
   public boolean isPredecessorOf(String service, Instant time) {
     return isFromComposeUp() && nameInStack().equals(service) && !created.isAfter(time);
   }

@@ -33,7 +33,7 @@ public record HostTasks(List<HostContainer> containers) {
         .findFirst();
   }
 
-  /** Checks both labels, because release 0.4.0 set only the second one. */
+  /** Whether the task is from a Compose file. Release 0.4.0 set only the second label. */
   private static boolean isOfComposeFile(HostContainer task) {
     return task.labels().containsKey(ComposeService.NAME_LABEL)
         || task.labels().containsKey(ComposeService.LABEL);

@@ -46,7 +46,7 @@ public enum ContainerOption {
       "io.skep.option.volumes-from",
       Syntax.list(Syntax.CONTAINER_REFERENCE + "(:r[ow])?"),
       "service:NAME or container:NAME, perhaps with :ro"),
-  /** See {@link LocalNetwork}. */
+  /** Networks of the node's Docker Engine that the container joins; see {@link LocalNetwork}. */
   LOCAL_NETWORKS(
       "io.skep.option.local-networks",
       Syntax.list(LocalNetwork.SYNTAX),
@@ -62,7 +62,7 @@ public enum ContainerOption {
   MEMORY_RESERVATION("io.skep.option.memory-reservation", "\\d{1,18}", "a number of bytes"),
   DOMAINNAME("io.skep.option.domainname", "[\\w.-]{1,64}", "a domain of up to 64 characters"),
   EXPOSE("io.skep.option.expose", Syntax.list("\\d{1,5}/(tcp|udp|sctp)"), "ports such as 80/tcp"),
-  /** See {@link PullPolicy}. */
+  /** When a node pulls the image; see {@link PullPolicy}. */
   PULL(
       "io.skep.option.pull",
       "always|missing|taken-over|never",
@@ -108,7 +108,7 @@ public enum ContainerOption {
     return expected;
   }
 
-  /** Returns the feature that the swarm must allow, so that all nodes know the option. */
+  /** Returns the feature flag that the swarm needs, which shows that all nodes know the option. */
   public Feature feature() {
     return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
   }

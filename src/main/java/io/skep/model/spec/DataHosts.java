@@ -37,7 +37,6 @@ public final class DataHosts {
         .orElse(Collections.emptySortedMap());
   }
 
-  /** Returns the label value for these slots and hosts. */
   public static String labelValue(Map<Long, String> hosts) {
     if (hosts.isEmpty()) {
       return NONE;

@@ -52,8 +52,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a whole deployment, to find out in advance what the swarm would refuse. Runs the
- * planner on a copy of the view, with a {@link Forecast} of the tasks of each changed service.
+ * Simulates a whole stack deployment, to find out in advance what the swarm would refuse. Runs the
+ * planner on a copy of the view (the swarm's state), and a {@link Forecast} per changed service.
  */
 public final class DeploymentForecast {
   private static final DeploymentId SIMULATION_ID = new DeploymentId("trial");
@@ -69,12 +69,8 @@ public final class DeploymentForecast {
   private long taskCount;
 
   /**
-   * The result of the simulation.
-   *
-   * @param moves the task starts and stops, by service name
-   * @param unplaced the tasks that would find no node, by service name
-   * @param refusals why the deployment must not start; empty if it may
-   * @param complete whether the simulation ran to the end of the deployment
+   * The result of the simulation. By service name, it has the task starts and stops and the tasks
+   * that would find no node. The deployment must not start if there are any refusals.
    */
   public record Outcome(
       Map<String, List<Forecast.Action>> moves,
@@ -121,7 +117,7 @@ public final class DeploymentForecast {
     return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, complete);
   }
 
-  /** Refuses to start or restart a service if one of its slots would start without its data. */
+  /** Refuses a start or restart if a slot would lose its data, unless its data policy allows it. */
   private void requireData(ServiceStep step) {
     if ((step.startsService() || started.spec().operation() != null)
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
@@ -265,7 +261,7 @@ public final class DeploymentForecast {
     return view.tasksOf(id).stream().sorted().map(task -> view.task(task).orElseThrow().value());
   }
 
-  /** Drops tasks that hold released storage and are stopping or one-off, as if they had ended. */
+  /** Drops stopping or one-off tasks that write to storage which their service no longer mounts. */
   private void dropLingeringTasks(Meta meta) {
     List<TaskId> ending =
         new LingeringWriters(view, started.changes())

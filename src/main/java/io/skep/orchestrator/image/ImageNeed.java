@@ -33,7 +33,7 @@ public sealed interface ImageNeed {
   /** Returns the log index of the event that caused the need; empty once the need is gone. */
   OptionalLong cause(SwarmView view);
 
-  /** A step of a deployment waits until its nodes have the image and a second copy exists. */
+  /** A step of a stack deployment waits until its nodes have the image, and two copies exist. */
   record OfDeployment(DeploymentId id, ImageStep step) implements ImageNeed {
     @Override
     public PinnedImage image() {

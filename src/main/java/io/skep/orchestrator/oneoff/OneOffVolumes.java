@@ -12,12 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a one-off task ({@code skep run}) can get the cluster volumes of its service. */
 record OneOffVolumes(SwarmView view, TaskSpec template) {
-  /**
-   * Returns why the task cannot get a volume, and what to do about it. The scheduler detects all
-   * other obstacles.
-   *
-   * @param slot the slot that the client requested, or null
-   */
+  /** Why the task cannot get a volume, and what to do; the scheduler finds all other obstacles. */
   Optional<String> obstacle(@Nullable Long slot) {
     return ClusterMount.of(template).stream()
         .flatMap(

@@ -14,7 +14,6 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 public final class ClosingServerFilter extends Filter<ILoggingEvent> {
   private static final String IGNORED_EXCEPTION = ServerNotReadyException.class.getName();
 
-  /** Called by Logback. */
   public ClosingServerFilter() {}
 
   @Override

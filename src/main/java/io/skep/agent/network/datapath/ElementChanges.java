@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Atomically updates the set and map elements of a {@link VirtualIps} nftables table over netlink.
- * A changed task affects every container of its networks, and {@code nft} takes 20 ms or more each.
+ * Atomically updates the set and map elements of a {@link VirtualIps} nftables table over netlink,
+ * as a task change affects all containers of its networks and {@code nft} takes 20+ ms for each.
  */
 final class ElementChanges {
   private static final Logger LOG = LoggerFactory.getLogger(ElementChanges.class);

@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs an {@link InnerResolver} in each container of an overlay network. Not thread-safe. */
+/** Runs a DNS resolver inside each container of an overlay network. Not thread-safe. */
 public final class InnerResolvers implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
 
@@ -31,7 +31,7 @@ public final class InnerResolvers implements Closeable {
 
   /**
    * Starts the missing resolvers, and returns their nftables rules by container PID. A container
-   * whose resolver fails to start gets no rules, and keeps querying the engine directly.
+   * whose resolver fails to start gets no rules, and keeps querying the Docker Engine's resolver.
    *
    * @param hostAddresses the host's addresses at which the node's name server listens
    */

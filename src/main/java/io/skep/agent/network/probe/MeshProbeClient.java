@@ -25,7 +25,8 @@ import java.util.Optional;
  * pair, so its packets are forwarded, marked and routed like those of any client.
  *
  * <p>Firewalls see the published port and the task's target port. Only after them does a rule
- * rewrite the port to that of the check's own socket, so that no probe reaches a service.
+ * rewrite the port to that of the network check's own socket, so that no probe reaches a service.
+ * In calls to netlink and nftables, a PID selects the network namespace, and 0 means the host's.
  */
 final class MeshProbeClient implements AutoCloseable {
 
@@ -64,8 +65,7 @@ final class MeshProbeClient implements AutoCloseable {
   /**
    * Where the probes to a published port arrive on this node.
    *
-   * @param address the address of a task in a bridge of the mesh
-   * @param targetPort the service's target port
+   * @param address a task's address on the bridge through which the routing mesh reaches it
    * @param probePort the port on which the check listens in the task's container
    */
   record Arrival(
@@ -85,7 +85,7 @@ final class MeshProbeClient implements AutoCloseable {
     return namespace.pid();
   }
 
-  /** Connects the client to this host, which has the given node number. */
+  /** Connects the client to this host, which has the given number in the routing mesh. */
   void connect(int nodeNumber, List<Arrival> arrivals) throws IOException, InterruptedException {
     String errors =
         Shell.run(new TableRef(0, TABLE).loadCommand(table(nodeNumber, arrivals))).errors();

@@ -16,13 +16,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The VXLAN device that carries probes between nodes. It is a separate device, so that a check
- * disturbs no traffic and works in a swarm without networks.
+ * The VXLAN device that carries the probes of a network check between nodes. It is a separate
+ * device, so that a check disturbs no traffic and works in a swarm without networks.
  */
 final class ProbeDevice implements AutoCloseable {
   private static final String NAME = "vxprobe";
 
-  /** Each node has its mesh address on this device, and a second address at this offset. */
+  /** Each node has two addresses here: one from its node number, and one at this offset. */
   private static final int SECOND_ADDRESS_OFFSET = 1 << 14;
 
   /** The MTU of the route to the second addresses, which makes the kernel fragment datagrams. */
