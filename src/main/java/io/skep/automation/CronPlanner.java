@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts the runs of scheduled jobs. The service records up to which time its runs have started, so
- * a new leader neither repeats nor skips one. Runs that become due during another run or an outage
- * are merged into one late run.
+ * Starts the runs of scheduled jobs. The service records up to which time its runs have started
+ * ({@code servedUntil}), so a new leader neither repeats nor skips one. Runs that become due during
+ * another run or an outage are merged into one late run.
  */
 public final class CronPlanner implements Planner<ServiceId> {
-  /** How far back to search for a due run after a clock correction, which leaves no record. */
+  /** How far back to search for a due run if the clock was set back, at a time that is unknown. */
   private static final Duration LOOK_BACK = Plan.MAX_WAKE_DELAY.multipliedBy(2);
 
   private final Limits limits;
@@ -74,6 +74,7 @@ public final class CronPlanner implements Planner<ServiceId> {
     Service job = entry.value();
     String reason =
         "schedule '%s' was due at %s".formatted(job.schedule().orElseThrow().text(), due);
+    // desiredIndex: the event that last changed the job's spec, cited as the run's cause.
     ChangeAutomatically run =
         new ChangeAutomatically(
             Automatic.Kind.RUN, job.spec(), job.revision(), entry.desiredIndex(), reason, due);

@@ -41,11 +41,9 @@ public final class KeyspaceRepair implements AutoCloseable {
   private final JournalRepair keyspace;
 
   /**
-   * Connects to the keyspace. The daemon may be running.
-   *
-   * @param config the complete configuration, including the Cassandra settings
-   * @param unlockKey prompts for the key if the swarm is locked
-   * @throws StartupException if the swarm's events are not in the keyspace of these settings
+   * Connects to the keyspace; the daemon may be running. {@code unlockKey} prompts for the key if
+   * the swarm is locked. Throws {@link StartupException} unless the swarm's events are in the
+   * keyspace that the configuration names.
    */
   public KeyspaceRepair(Path dataDir, Config config, Supplier<String> unlockKey) {
     this.dataDir = dataDir;
@@ -76,13 +74,10 @@ public final class KeyspaceRepair implements AutoCloseable {
     return keyspace.refill(null);
   }
 
-  /**
-   * Like {@link #refill()}, but also takes events from a backup file.
-   *
-   * @throws StartupException if the file is not a backup of this swarm
-   */
+  /** Like {@link #refill()}, but also uses a backup file. Throws unless it is of this swarm. */
   public long refill(Path file, String keys) throws IOException {
     Backup backup = new Backup(file, keys);
+    // Only a backup of this swarm can decrypt (open) what its key has encrypted (sealed).
     byte[] probe = swarm.cipher().seal(new byte[1], file.toString());
     try {
       backup.cipher().open(probe, file.toString());
@@ -111,7 +106,7 @@ public final class KeyspaceRepair implements AutoCloseable {
   public List<Path> acceptLoss(JournalRepair.Findings findings, Instant now, Principal user)
       throws IOException {
     try (DataDirectory _ = DataDirectory.lock(dataDir)) {
-      if (!findings.replaced()) {
+      if (!findings.replaced()) { // Otherwise a later leader has reused the lost indexes.
         requireOthersStopped();
       }
       List<Path> movedAside = new ArrayList<>();

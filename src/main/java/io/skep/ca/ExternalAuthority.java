@@ -45,11 +45,9 @@ public final class ExternalAuthority {
   }
 
   /**
-   * Creates a client for the external CA at these URLs.
-   *
-   * @param credentials used for client authentication, always in their current state
-   * @param urls tried in this order until one signs
-   * @param roots PEM: the server's certificate must lead to one of them and match its host name
+   * Creates a client that tries the URLs in order, and authenticates with the node's current
+   * credentials. The server's certificate must match its host name and chain to {@code roots}
+   * (PEM).
    */
   public static ExternalAuthority of(Credentials credentials, List<String> urls, String roots) {
     return new ExternalAuthority(credentials, urls, roots);

@@ -37,14 +37,15 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the persistent actor for each kind of entity. */
+/**
+ * Creates the persistent actor for each kind of entity. A decider turns an entity's commands into
+ * events. The view is the current state of the whole swarm, built from the event log.
+ */
 record EntityActors(PersistenceId persistenceId, ViewStates states) {
   /**
    * Returns the behavior of an entity. Long-lived entities start from the view, because some of
    * their events may be archived. The others keep all their events while they exist, and replay
-   * them.
-   *
-   * @throws IllegalArgumentException for {@link EntityKind#TERM}, which takes no commands
+   * them. Throws for {@link EntityKind#TERM} (Raft terms), which takes no commands.
    */
   static Behavior<? extends EntityMessage<?>> behavior(
       EntityKind kind, String id, ViewStates states) {
@@ -73,16 +74,19 @@ record EntityActors(PersistenceId persistenceId, ViewStates states) {
           fromViewEntry(
               new SubscriptionDecider(id),
               view -> view.shared().subscriptions().get(new SubscriptionId(id)));
-      case ACCESS ->
+      case ACCESS -> // The policy has a CA once access control is on.
           fromView(
               new PolicyDecider(),
               view -> Optional.of(view.policy()).filter(policy -> policy.ca() != null));
       case TASK -> EventSourcedEntity.create(persistenceId, new TaskDecider(id));
       case DEPLOYMENT -> EventSourcedEntity.create(persistenceId, new DeploymentDecider(id));
+      // A move of local volumes between nodes.
       case MOVE -> EventSourcedEntity.create(persistenceId, new MoveDecider(id));
+      // A request with an Idempotency-Key.
       case REQUEST -> EventSourcedEntity.create(persistenceId, new RequestDecider());
       case REFUSAL ->
           EventSourcedEntity.create(persistenceId, new SingleEventDecider<CommandRefused>());
+      // Findings about local volumes.
       case DATA -> EventSourcedEntity.create(persistenceId, new SingleEventDecider<DataEvent>());
       case EXEC -> EventSourcedEntity.create(persistenceId, new EntryDecider());
       case HISTORY -> EventSourcedEntity.create(persistenceId, new RetentionDecider());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record Templates(Project project, Value service) {
   private static final String ESCAPED_BRACES = "{{\"{{\"}}";
 
-  /** Escapes a string in which nodes expand templates, unless it is meant for Swarm. */
+  /** Escapes a string in which nodes expand templates, unless the string is meant for Swarm. */
   String escape(Value origin, String text) {
     if (!text.contains("{{")) {
       return text;

@@ -54,7 +54,6 @@ final class Value {
     return unescape(key);
   }
 
-  /** Whether there is a value other than null. */
   boolean isSet() {
     return !json.isMissingNode() && !json.isNull();
   }

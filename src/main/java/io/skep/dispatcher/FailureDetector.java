@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which nodes have failed, in two stages: a node that sends nothing and cannot be reached
- * is <i>silent</i>, and after three heartbeat periods it is <i>down</i>. If only its daemon is
+ * is <i>silent</i>, and after three heartbeat periods it is <i>down</i>. If only its Skep daemon is
  * gone, after a clean stop or a crash, its host answers probes and its containers keep running:
  * such a node is <i>away</i> for a grace period before it counts as down.
  *
  * <p>The "pace" is the factor by which a large swarm slows its heartbeats. If the {@code quiet}
- * setting is present, an unreachable node skips the silent stage. Times are nanoseconds of a
- * monotonic clock. Not thread-safe; owned by one actor.
+ * setting is present, an unreachable node skips the silent stage, and is down after that much
+ * silence ({@code takeover} if it has not registered yet). Times are nanoseconds of a monotonic
+ * clock. Not thread-safe; owned by one actor.
  */
 final class FailureDetector {
   /** After this many missed heartbeats a node is down, whatever gossip says; as in Swarm. */
@@ -51,7 +52,6 @@ final class FailureDetector {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** The stage of failure that a node has reached. */
   enum Stage {
     /** The host may have failed. The node's tasks get no connections, but are not replaced yet. */
     SILENT,
@@ -61,7 +61,6 @@ final class FailureDetector {
     DOWN
   }
 
-  /** A node's change to a stage of failure, with the reason. */
   record Transition(NodeId node, Stage stage, String reason) {}
 
   /** The state of a node whose daemon is gone while its host may still be up. */
@@ -90,7 +89,6 @@ final class FailureDetector {
     /** When a flapping node came back, while it must stay up to become ready; else null. */
     @Nullable Long heldSince;
 
-    /** Whether the node was reported as silent. */
     boolean silent;
 
     /** When the host last failed a probe while the node was silent; else null. */
@@ -148,7 +146,6 @@ final class FailureDetector {
     pace = next;
   }
 
-  /** Records a message from the node's agent. */
   void recordMessage(NodeId node, long now) {
     Watched state = watched.computeIfAbsent(node, key -> new Watched(now, false));
     state.heardAt = now;
@@ -228,7 +225,6 @@ final class FailureDetector {
     return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
   }
 
-  /** Ends the hold time: the node is ready again. */
   void endHold(NodeId node) {
     Watched state = watched.get(node);
     if (state != null) {
@@ -236,17 +232,13 @@ final class FailureDetector {
     }
   }
 
-  /** Returns how often the node was down within the flap window. */
   int recentFailureCount(NodeId node, long now) {
     return recentFailures.count(node, now);
   }
 
   /**
-   * Checks all nodes.
-   *
-   * @param period the heartbeat period of this swarm
-   * @return the stage changes since the last check; a node that is down is watched again once it
-   *     sends a message
+   * Checks all nodes, given the swarm's heartbeat period, and returns the stage changes since the
+   * last check. A node that is down is watched again once it sends a message.
    */
   List<Transition> check(long now, LifeSigns signs, Duration period) {
     discountStall(now);

@@ -31,7 +31,6 @@ final class RegistrationLimiter {
     inProgress.clear();
   }
 
-  /** Admits waiting sessions up to the limit. */
   void admit(Consumer<ActorRef<AgentMessage>> admitted) {
     while (inProgress.size() < maxConcurrent && !waiting.isEmpty()) {
       ActorRef<AgentMessage> next = waiting.iterator().next();

@@ -126,6 +126,7 @@ public record ReturnHosts(
         return doubt("is being moved", "wait for the move, or end it with 'skep data cancel'");
       }
       for (ListedVolume volume : volumes()) {
+        // "left": the slot restarted without that copy, and no operator has accepted the loss.
         if (volume.oldCopies().stream().anyMatch(ListedVolume.OldCopy::left)) {
           return doubt(
               "has started on %s without the data of its volume %s".formatted(host, volume.name()),
@@ -155,8 +156,8 @@ public record ReturnHosts(
     }
 
     /**
-     * Returns why the slot cannot return to the host, if so. A paused node counts if it is not the
-     * slot's previous host, because the slot would leave its data at its next restart.
+     * Returns why the slot cannot return to the host, if so. A paused node is an obstacle unless it
+     * is the slot's previous host, because the slot would leave its data at its next restart.
      */
     Optional<String> obstacle(String host, Collection<String> usedHosts) {
       return ReturnPlan.obstacle(saved.service().spec(), saved.source(), host, usedHosts)

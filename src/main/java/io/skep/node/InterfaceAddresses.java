@@ -25,12 +25,7 @@ public record InterfaceAddresses(List<Entry> all) {
   /** IFA_F_DADFAILED and IFA_F_TENTATIVE. */
   private static final int DUPLICATE_OR_TENTATIVE = 0x08 | 0x40;
 
-  /**
-   * An address of a network interface.
-   *
-   * @param address without an IPv6 zone
-   * @param expires whether it is a temporary or deprecated IPv6 address
-   */
+  /** An address, without its IPv6 zone; {@code expires} marks a temporary or deprecated one. */
   public record Entry(String device, InetAddress address, boolean expires) {}
 
   public InterfaceAddresses {
@@ -74,7 +69,6 @@ public record InterfaceAddresses(List<Entry> all) {
         .map(Entry::address);
   }
 
-  /** The interface that has this address. */
   Optional<String> deviceOf(InetAddress address) {
     return all.stream().filter(each -> each.address().equals(address)).map(Entry::device).findAny();
   }

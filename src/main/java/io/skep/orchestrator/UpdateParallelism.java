@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the slots that a rolling update is working on, to compare with its parallelism. */
+/** Counts the slots (replicas) that a rolling update is working on, to limit its parallelism. */
 final class UpdateParallelism {
   private final ServiceContext service;
   private final Function<SlotTasks, List<SlotTask>> tasksOfUpdate;
@@ -25,7 +25,7 @@ final class UpdateParallelism {
     this.delayNanos = delayNanos;
   }
 
-  /** Counts the tasks of the update that are in progress in these slots. */
+  /** Counts the update's tasks in progress in these slots. A task is "wanted" if it should run. */
   UpdateLoad load(List<SlotTasks> slots) {
     long busy = 0;
     long unplaced = 0;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** The messages from a manager to an agent. */
+/** The messages from a manager to an agent. The dispatcher is the leader's side of sessions. */
 public interface AgentMessage {
   /**
    * Tasks that are assigned to the node.
@@ -56,7 +56,7 @@ public interface AgentMessage {
   /** The agent must slow its periodic messages by this factor, which grows with swarm size. */
   record PaceChanged(Frame.Pace pace) implements AgentMessage {}
 
-  /** The reports of this batch are stored, and the agent need not repeat them. */
+  /** The task status reports of this batch are stored, and the agent need not repeat them. */
   record ReportsStored(long batch) implements AgentMessage {}
 
   /** There is a new dispatcher, with which the agent must register. */

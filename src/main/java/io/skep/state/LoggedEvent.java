@@ -9,14 +9,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event with its position in the log.
+ * An event with its position in the log. History retention removes the content of old events or
+ * archives them; the horizon is the event from which the history is complete.
  *
  * @param index counts all events of the swarm, from 1; Docker's {@code Version.Index}
  * @param persistenceId the entity as {@code kind|id}
- * @param derived on the event at the {@link Horizon}: the parts of the view after this event that
- *     cannot be recomputed from the remaining events; otherwise null
- * @param archived on the placeholder for the archived events: reads the state after them; otherwise
- *     null
+ * @param derived only on the event at the {@link Horizon}: the parts of the swarm's state after it
+ *     that cannot be recomputed from the remaining events
+ * @param place whether the event is in the archived range of the log ({@code LIVE} if not)
+ * @param archived only on the placeholder for the archived events: reads the state after them
  */
 public record LoggedEvent(
     long index,
@@ -25,7 +26,6 @@ public record LoggedEvent(
     @Nullable DerivedState derived,
     EventPlace place,
     @Nullable Supplier<ArchivedState> archived) {
-  /** Creates an ordinary event. */
   public LoggedEvent(long index, String persistenceId, Recorded<?> recorded) {
     this(index, persistenceId, recorded, null);
   }
@@ -54,7 +54,6 @@ public record LoggedEvent(
     return EntityKind.of(persistenceId);
   }
 
-  /** Returns the ID of the entity, without its kind. */
   public String id() {
     return persistenceId.substring(persistenceId.indexOf('|') + 1);
   }

@@ -3,10 +3,8 @@ package io.skep.transport;
 import java.util.List;
 
 /**
- * The managers' response to a machine that has joined.
+ * The managers' response to a machine that has joined, with the IDs of its node and the swarm.
  *
- * @param node the new node's ID
- * @param cluster the swarm's ID
  * @param role {@code manager} or {@code worker}
  * @param chain PEM: the node's certificate, followed by the rest of its chain
  * @param trust PEM: the trusted roots

@@ -99,7 +99,6 @@ public final class TaskWork {
     }
   }
 
-  /** Returns the text to append to the task's status message; empty if there is none. */
   private String messageSuffix(AssignedTask task) {
     return UnsupportedFeatures.messageSuffix(task, networks.unavailableReason())
         + remarks.suffixFor(task.id());
@@ -114,7 +113,7 @@ public final class TaskWork {
       return create(task, UnaryOperator.identity());
     }
     if (OneOff.isOneOff(task.serviceId())) {
-      // The client of skep run attaches before the start, so wait for the volumes here.
+      // The client of "skep run" attaches before the start, so wait for the volumes here.
       return volumes.create(task, customizer -> create(task, customizer), created -> created);
     }
     return StepResult.of(
@@ -155,7 +154,7 @@ public final class TaskWork {
             .findFirst();
   }
 
-  /** Returns the tasks with a container whose secrets and configs were lost in a reboot. */
+  /** Returns the tasks with a container whose secrets and configs (payloads) a reboot erased. */
   public List<TaskId> tasksMissingPayloads(TaskStore.Contents contents) {
     return contents.tasks().stream()
         .filter(stored -> TaskRecord.of(stored).hasContainer())
@@ -260,7 +259,6 @@ public final class TaskWork {
     };
   }
 
-  /** Whether the task uses an overlay network or the routing mesh. */
   public static boolean usesOverlay(AssignedTask task) {
     return !task.dependencies().overlays().isEmpty()
         || !ContainerRequest.ingressPorts(task).isEmpty();
@@ -477,7 +475,6 @@ public final class TaskWork {
     return Objects.requireNonNullElse(spec(task).image(), "");
   }
 
-  /** Returns how long the container may take to stop before it is killed. */
   public static Duration stopGrace(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     Long nanos = spec == null ? null : spec.stopGracePeriod();

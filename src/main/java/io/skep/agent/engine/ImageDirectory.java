@@ -10,11 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the directory in which a local engine stores images and container files. With the
- * containerd store, the default since Docker Engine 29, that is containerd's root directory, which
- * the engine's API does not report.
- *
- * @param hostRoot the root of the host's file system
+ * Finds the directory in which a local engine stores images and container files, below the root of
+ * the host's file system. With the containerd store, the default since Docker Engine 29, that is
+ * containerd's root directory, which the engine's API does not report.
  */
 public record ImageDirectory(Path hostRoot) {
   public static final ImageDirectory LOCAL = new ImageDirectory(Path.of("/"));
@@ -49,7 +47,6 @@ public record ImageDirectory(Path hostRoot) {
     return directory.resolve(CONTENT_DIR).resolve("blobs/sha256");
   }
 
-  /** Whether an engine with this {@code /info} has containerd's image store. */
   public static boolean usesContainerd(JsonNode info) {
     return info.path("DriverStatus")
         .valueStream()

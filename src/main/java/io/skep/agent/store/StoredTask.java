@@ -24,11 +24,11 @@ public record StoredTask(
     return new StoredTask(task, task.status(), List.of(), false);
   }
 
-  /** Returns a copy without credentials, secrets and configs. */
+  /** Returns a copy without credentials, secrets and configs (the last two are "payloads"). */
   public StoredTask withoutSecrets() {
     boolean hadSecrets =
         authLeftOut || task.registryAuth() != null || !task.dependencies().payloads().isEmpty();
-    TaskDependencies dependencies = task.surroundings();
+    TaskDependencies dependencies = task.surroundings(); // Null if none were sent.
     AssignedTask stripped =
         task.withRegistryAuth(null)
             .withDependencies(dependencies == null ? null : dependencies.withoutPayloads());

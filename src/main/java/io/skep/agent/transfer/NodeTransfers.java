@@ -14,9 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs this node's ends of image and volume transfers between nodes. The leader's first request
- * starts a transfer, which runs only while the leader keeps polling it, so a leader that dies
- * leaves nothing behind. Thread-safe.
+ * Runs this node's ends of transfers between nodes. A carrier sends or receives one kind of cargo
+ * (an image or volumes); a ticket identifies the transfer. The leader's first request starts a
+ * transfer, which runs only while the leader keeps polling it, so a leader that dies leaves nothing
+ * behind. Thread-safe.
  */
 public final class NodeTransfers implements AutoCloseable {
   static final int MAX_TRANSFERS = 16;
@@ -61,6 +62,7 @@ public final class NodeTransfers implements AutoCloseable {
               .orElse(null);
       if (carrier == null || running().size() >= MAX_TRANSFERS) {
         String reason = carrier == null ? "it has no way to do that" : "it has too many transfers";
+        // Ended with an error, which is transient if there are only too many transfers.
         return CompletableFuture.completedFuture(
             new AgentAnswer.Transferred(0, 0, 0, true, reason, carrier != null));
       }

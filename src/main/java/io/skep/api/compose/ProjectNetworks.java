@@ -15,7 +15,6 @@ import java.util.List;
  * Compose 2 refuses to run a one-off container, and Compose 5 warns.
  */
 public record ProjectNetworks(SwarmLifecycle lifecycle) {
-  /** Wraps the handler of a route for networks. */
   public Handler wrap(String method, Handler handler) {
     return request ->
         method.equals("GET") && ComposeClients.seesStacks(request.headers(), lifecycle.defaults())

@@ -31,7 +31,6 @@ public final class TaskProxy {
     this.engines = engines;
   }
 
-  /** Returns the container in which this client created the exec instance. */
   public synchronized Optional<TaskContainer> findExec(Principal client, String id) {
     return Optional.ofNullable(execs.get(new Exec(client.subject(), id)));
   }
@@ -43,7 +42,7 @@ public final class TaskProxy {
     }
   }
 
-  /** Directs a request to the container's engine; throws 404 if its node is down. */
+  /** Directs a request to the container's engine, except a /skep one. 404 if its node is down. */
   public void route(IncomingRequest request, TaskContainer container) throws IOException {
     List<String> path = request.target().segments();
     if (path.getFirst().equals("containers")) {

@@ -11,8 +11,8 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Restores the swarm state at a past moment from the event log. That works back to the horizon, the
- * oldest event whose state history retention has left restorable.
+ * Restores the swarm's state (a view) at a past moment from the event log. That works back to the
+ * horizon: history retention has removed or archived the events before it.
  */
 public final class PastViews {
   /** How far a requested time may be in the future, because the client's clock may be ahead. */
@@ -36,9 +36,7 @@ public final class PastViews {
         .submit(QueryPools.Kind.PAST, request, () -> restore(swarm, moment, request));
   }
 
-  /**
-   * Returns the index of the last event at a moment; fails like {@link #at}, but never with 404.
-   */
+  /** Returns the index of the last event at a moment. Fails like {@link #at}, except for 404. */
   static CompletionStage<Long> index(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
         .questions()
@@ -81,7 +79,7 @@ public final class PastViews {
                 });
     LostHistory.requireRetained(
         swarm.view().current(), index, momentText); // The horizon may have advanced.
-    if (view.horizon().isAhead()) {
+    if (view.horizon().isAhead()) { // The view was built from incomplete events.
       throw new ApiException(503, "the retention is removing this moment from the history");
     }
     if (view.cluster() == null) {

@@ -95,7 +95,6 @@ final class ClientQuotas {
       this.excess = excess;
     }
 
-    /** The limit that this connection exceeds, if any. */
     Optional<Exceeded> excess() {
       return excess;
     }
@@ -124,7 +123,6 @@ final class ClientQuotas {
       return new Reservation(client, 0);
     }
 
-    /** Counts a stream and its memory. */
     Reservation openStream() {
       synchronized (ClientQuotas.this) {
         throwIfExceeded(
@@ -157,11 +155,8 @@ final class ClientQuotas {
     }
 
     /**
-     * Reserves more memory. One client may use half of the total limit. If no other request uses
-     * counted memory, the reservation always succeeds, because the size limits have already allowed
-     * it.
-     *
-     * @throws ApiException 429 if there is not enough
+     * Reserves more memory, or throws 429. One client may use half of the total limit. If no other
+     * request uses counted memory, it always succeeds, because the size limits have allowed it.
      */
     void reserve(long moreBytes) {
       synchronized (ClientQuotas.this) {

@@ -53,10 +53,8 @@ public final class EngineClient {
   }
 
   /**
-   * Sends a GET request and reads the whole response, within a minute.
-   *
-   * @param path with API version and query, as in a request line
-   * @return fails with an {@link IOException} if the engine does not respond
+   * Sends a GET and reads the whole response. The path includes the API version and query. Fails
+   * with an {@link IOException} if the engine does not respond, and times out after a minute.
    */
   public CompletionStage<Answer> get(String path) {
     return send("GET", path, Headers.NONE, ByteString.emptyByteString());
@@ -100,9 +98,7 @@ public final class EngineClient {
 
   /**
    * Sends a request with a JSON body, which may be empty, to the engine of any node. Blocks for up
-   * to a minute.
-   *
-   * @throws ApiException if the engine does not respond
+   * to a minute, and throws {@link ApiException} if the engine does not respond.
    */
   public static Answer call(PassThrough engine, String method, String path, ByteString body) {
     String downgradedPath =

@@ -34,11 +34,8 @@ public final class Mutations {
   }
 
   /**
-   * Runs a mutation. If it is refused, with an exception or a failed stage, records that and passes
-   * the refusal on. Refused dry runs are not recorded.
-   *
-   * @param kind the kind of object
-   * @param id its id, or the name that the client used
+   * Runs a mutation. If it is refused, with an exception or a failed stage, records that (except
+   * for a dry run) and passes the refusal on. {@code id} may be the name that the client used.
    */
   public static CompletionStage<ApiResponse> run(
       ActiveSwarm swarm,

@@ -64,6 +64,7 @@ public final class MembershipRoutes {
 
   private CompletionStage<ApiResponse> init(ApiRequest request) {
     InitRequest body = DockerMapper.read(request.json(), InitRequest.class);
+    // Only an active manager, or one that has not read its log yet, may force a new cluster.
     boolean reinitialize = body.forceNewCluster() && lifecycle.state() != LocalNodeState.INACTIVE;
     if (!reinitialize) {
       gate.requireNotInSwarm();
@@ -79,6 +80,7 @@ public final class MembershipRoutes {
 
   private CompletionStage<ApiResponse> join(ApiRequest request) {
     JoinRequest body = DockerMapper.read(request.json(), JoinRequest.class);
+    // A node without a valid certificate may join its swarm again.
     if (!lifecycle.mayRejoin()) {
       gate.requireNotInSwarm();
     }
@@ -124,7 +126,6 @@ public final class MembershipRoutes {
         .isPresent();
   }
 
-  /** Returns the error message for a manager that tries to leave without {@code --force}. */
   private String leaveRefusal(ActiveSwarm swarm) {
     if (isBeingDemoted()) {
       return MANAGER_MESSAGE
@@ -155,7 +156,7 @@ public final class MembershipRoutes {
 
   private CompletionStage<ApiResponse> unlock(ApiRequest request) {
     UnlockRequest body = DockerMapper.read(request.json(), UnlockRequest.class);
-    if (lifecycle.state() == LocalNodeState.INACTIVE) {
+    if (lifecycle.state() == LocalNodeState.INACTIVE) { // Throws "not a swarm manager".
       gate.manager();
     }
     if (lifecycle.state() != LocalNodeState.LOCKED) {

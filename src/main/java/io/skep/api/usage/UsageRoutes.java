@@ -220,7 +220,6 @@ public record UsageRoutes(
             blockingExecutor);
   }
 
-  /** Returns the names of the services that the client may read, by service ID. */
   private static Map<String, String> readableServices(SwarmView view, Rights rights) {
     Map<String, String> names = new TreeMap<>();
     view.services()

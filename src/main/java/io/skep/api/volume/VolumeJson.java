@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes cluster volumes as Docker's API shows them. */
+/** Encodes cluster volumes from the swarm's state (the view) as Docker's API shows them. */
 final class VolumeJson {
   private VolumeJson() {}
 

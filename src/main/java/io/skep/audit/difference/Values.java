@@ -12,12 +12,7 @@ final class Values {
 
   private Values() {}
 
-  /**
-   * Returns the difference between two values that are already masked.
-   *
-   * @param hiddenBefore the parts that masking has hidden in {@code from}
-   * @param hiddenAfter the parts that masking has hidden in {@code to}
-   */
+  /** Compares two masked values. The two lists hold the parts that masking has hidden in each. */
   static Difference difference(
       String field,
       String key,
@@ -44,6 +39,7 @@ final class Values {
 
   /** Describes an image change. Shows the digest only if the rest of the name is unchanged. */
   private static String imageChange(String from, String to) {
+    // The negative length cuts off the whole digest, including its prefix.
     for (int digits : new int[] {-DIGEST_PREFIX.length(), SHORT_DIGEST_LENGTH}) {
       if (!truncateDigest(from, digits).equals(truncateDigest(to, digits))) {
         return Excerpts.change(truncateDigest(from, digits), truncateDigest(to, digits));

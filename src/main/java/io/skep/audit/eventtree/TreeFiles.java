@@ -177,7 +177,7 @@ final class TreeFiles implements SubtreeHashes {
     return tile.index() * TilePath.WIDTH >= lastTileStart(archivedLeaves, level);
   }
 
-  /** Returns the current size and subtree roots. Later appends do not change the result. */
+  /** Returns the current size and subtree roots ("peaks"). Later appends do not change them. */
   CompactRange range() {
     return range;
   }
@@ -257,11 +257,7 @@ final class TreeFiles implements SubtreeHashes {
     return height < Long.SIZE ? size >> height : 0;
   }
 
-  /**
-   * Returns the hashes of a tile, which the tree must have up to the tile's width.
-   *
-   * @throws UncheckedIOException if they cannot be read
-   */
+  /** Returns the hashes of a tile, which the tree must have up to the tile's width. */
   byte[] tile(int level, TilePath tile) {
     return read(level, tile.index() * TilePath.WIDTH, tile.width());
   }

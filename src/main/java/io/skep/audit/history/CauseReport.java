@@ -28,12 +28,13 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Explains an object's state to a user, as in {@code skep why}. Omits routine task events.
+ * Explains an object's state to a user, as in {@code skep why}. Omits routine task events. A view
+ * is the swarm's state after some event; retention has removed the history before its horizon.
  *
  * @param subject the object's display name
  * @param state its current state; may be empty
  * @param reason what is wrong; empty if nothing is
- * @param causes the causes, the latest first
+ * @param causes the latest first
  */
 public record CauseReport(String subject, String state, String reason, List<Line> causes) {
   public record Line(Instant time, String text) {}
@@ -43,10 +44,8 @@ public record CauseReport(String subject, String state, String reason, List<Line
   }
 
   /**
-   * Creates the report for a chain of causes.
-   *
-   * @param chain the result of {@link CauseChain#chain}; not empty
-   * @param viewBefore returns the swarm's state before the event with a given index
+   * Creates the report for a non-empty result of {@link CauseChain#chain}. {@code viewBefore}
+   * returns the view before the event with a given index.
    */
   public static CauseReport of(
       SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> viewBefore, Masking masking) {
@@ -108,7 +107,6 @@ public record CauseReport(String subject, String state, String reason, List<Line
     return new CauseReport(subject, task.state().isTerminal() ? state : "removed", reason, causes);
   }
 
-  /** Returns what went wrong with a task; empty if nothing did. */
   private static String reason(SwarmView view, Task task) {
     return SlotStates.lostNode(view, task)
         .map(node -> "its node is down: " + node.status().message())
@@ -129,7 +127,6 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .map(condition -> condition.summary() + " on its node: " + condition.message());
   }
 
-  /** Gives a reason if the task is waiting to start on a node that is not connected. */
   private static Optional<String> unreachableNodeReason(SwarmView view, Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> task.state() != TaskState.RUNNING && !task.state().isTerminal())

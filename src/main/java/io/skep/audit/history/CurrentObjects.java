@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the objects that exist in a view of the swarm by name or id. */
+/** Finds objects by name or id in a view, which is the swarm's state after some event. */
 record CurrentObjects(SwarmView view) {
   List<NamedObject> withId(EntityKind kind, Predicate<String> filter) {
     return select(kind, (id, name) -> filter.test(id)).toList();
@@ -50,7 +50,6 @@ record CurrentObjects(SwarmView view) {
         .toList();
   }
 
-  /** Returns the tasks whose container has this id prefix. */
   List<NamedObject> withContainer(String idPrefix) {
     return tasks((id, task) -> hasContainer(task.status().containerStatus(), idPrefix)).toList();
   }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Summarizes, for users, the events of a move of local volumes between nodes. The summaries say
- * which node has the authoritative copy.
+ * Summarizes, for users, the events of a move of local volumes between nodes. A part is a group of
+ * volumes that move together. A copy "counts" if it is the authoritative one.
  */
 final class MoveSummary {
   private MoveSummary() {}

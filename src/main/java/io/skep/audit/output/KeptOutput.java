@@ -58,7 +58,7 @@ public record KeptOutput(
     entries = List.copyOf(kept);
   }
 
-  /** Returns an instance without entries; empty if the service does not exist in the view. */
+  /** Returns an instance without entries; empty if the service does not exist in this state. */
   static Optional<KeptOutput> emptyFor(SwarmView view, ServiceId service) {
     return view.service(service)
         .map(found -> new KeptOutput(service, found.createdIndex(), Instant.EPOCH, List.of()));
@@ -86,7 +86,7 @@ public record KeptOutput(
   KeptOutput with(Failure failure, TaskOutput output) {
     boolean first =
         entries.stream()
-            .filter(entry -> entry.failure().spec() == failure.spec())
+            .filter(entry -> entry.failure().spec() == failure.spec()) // Compares hashes.
             .noneMatch(
                 entry ->
                     Duration.between(time(entry), failure.time()).abs().compareTo(SERIES_GAP) < 0);

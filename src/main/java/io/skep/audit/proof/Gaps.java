@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the events without content ("gaps") in log exports, and tracks the newest retention event,
- * which states how much content was removed. In files that do not sign their gaps, only that event
- * distinguishes legitimate removal from tampering.
+ * which states how much content was removed. Unless an export's signature also covers which events
+ * are gaps, only that event distinguishes legitimate removal from tampering.
  *
  * @param events how many events of services, tasks and other objects have no content
  * @param lastIndex the highest index of such an event, even if it is outside a file's range
@@ -24,11 +24,8 @@ public record Gaps(
   private static final String RETENTION_ENTITY = EntityKind.HISTORY.persistenceId("swarm");
 
   /**
-   * A retention event, {@code history-removed}.
-   *
-   * @param index its own index
-   * @param horizon the index of the last event that may have lost its content
-   * @param events how many events have lost their content since the swarm was created
+   * The retention event {@code history-removed} at {@code index}. The events up to {@code horizon}
+   * may have lost their content; {@code events} is how many have, since the swarm was created.
    */
   public record Removal(long index, long horizon, long events) {}
 

@@ -6,9 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The last event that the managers have moved from their log to the archive of old events.
- *
- * @param time the start of the history that the managers still hold completely
+ * The last event that the managers have moved from their log to the archive of old events. They
+ * still hold the complete history from {@code time} on.
  */
 public record ArchiveEnd(long index, Instant time) {
   /** Queries a manager; empty if nothing is archived or the request fails. */
@@ -23,7 +22,6 @@ public record ArchiveEnd(long index, Instant time) {
     }
   }
 
-  /** Warns the user that the output is incomplete up to this event. */
   public void warnIncomplete(PrintWriter err) {
     err.printf(
         "The history up to event %d of %s is shown only in part; 'skep log --archive' has all of it.%n",

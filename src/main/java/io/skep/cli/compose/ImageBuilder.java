@@ -55,7 +55,6 @@ public final class ImageBuilder {
     return builds.generatedNames();
   }
 
-  /** Returns the additional names that {@code build.tags} gives an image. */
   public List<String> extraTags(String image) {
     return builds.extraTags(image);
   }
@@ -94,7 +93,7 @@ public final class ImageBuilder {
     }
   }
 
-  /** Returns the model to build, in which each image has only its build tag. */
+  /** Returns the Compose model to build, in which each image has only its build tag. */
   private ObjectNode withBuildTags(String buildId, Path directory, Consumer<String> warn)
       throws IOException {
     ObjectNode model = builds.ordered();

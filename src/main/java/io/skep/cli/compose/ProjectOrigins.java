@@ -43,7 +43,7 @@ final class ProjectOrigins {
         .map(JsonNode::asText)
         .distinct()
         .filter(ProjectOrigins::hasData)
-        .forEach(origin.putArray("filled")::add);
+        .forEach(origin.putArray("filled")::add); // "filled": non-empty sources
   }
 
   private static String expandVariables(String text, UnaryOperator<String> variable) {

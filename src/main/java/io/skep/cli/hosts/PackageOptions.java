@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for the source of Skep's Debian package, and the code that gets it to hosts. */
+/**
+ * The options for the source of Skep's Debian package, and the code that gets it to hosts. By
+ * default, a CLI that runs from a source checkout builds the package there.
+ */
 public final class PackageOptions {
   private static final String REMOTE_PATH = "/var/lib/skep-setup/skep.deb";
   private static final int MAX_KEY_BYTES = 1 << 20;
@@ -48,10 +51,8 @@ public final class PackageOptions {
   private byte[] key = {};
 
   /**
-   * A package that a host can install without further downloads.
-   *
-   * @param argument the package name or file to pass to apt
-   * @param sha256 the file's hash; empty for a package from a repository
+   * A package that a host can install without further downloads. {@code argument} is the name or
+   * file to pass to apt; {@code sha256} is empty for a package from a repository.
    */
   record Prepared(String argument, String version, String sha256) {
     boolean isInstalledOn(HostFacts host) {
@@ -130,7 +131,6 @@ public final class PackageOptions {
     return Optional.ofNullable(files.get(arch));
   }
 
-  /** Returns why no package is available for a host; empty if one is. */
   Optional<String> whyUnavailable(HostFacts host) {
     if (!paths.isEmpty()) {
       return Optional.of(
@@ -141,7 +141,6 @@ public final class PackageOptions {
         .filter(_ -> !buildsFromCheckout() && source.isEmpty() && !host.has("apt-candidate"));
   }
 
-  /** Describes the package that a host would get, for a plan. */
   String describe(HostFacts host) {
     return packageFor(host)
         .map(file -> "Skep " + file.version())

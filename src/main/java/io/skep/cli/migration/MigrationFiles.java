@@ -14,9 +14,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * The files of a migration from Docker Swarm, in the daemon's data directory. The daemon deletes
- * the subdirectory {@code migration} at the end. The key of the saved swarm is stored outside it,
- * because jobs may still be imported from that file.
+ * The files of a migration from Docker Swarm, in the Skep daemon's data directory. The daemon
+ * deletes the subdirectory {@code migration} at the end. The key of the saved swarm is stored
+ * outside it, because jobs may still be imported from that file.
  */
 record MigrationFiles(Path dataDir) {
   static final MigrationFiles DEFAULT = new MigrationFiles(Path.of("/var/lib/skep"));
@@ -31,12 +31,10 @@ record MigrationFiles(Path dataDir) {
     return directory().resolve("rest.age");
   }
 
-  /** Returns the location of the backup of the engine's swarm directory. */
   Path swarmBackup() {
     return directory().resolve("docker-swarm");
   }
 
-  /** Whether the daemon has stored that it is in a swarm. */
   boolean hasSkepSwarm() {
     return Files.exists(dataDir.resolve("swarm/state.json"));
   }

@@ -50,7 +50,6 @@ record SavedSwarm(
     return settings.path("ID").asText();
   }
 
-  /** Returns the Base64 values by secret name. */
   SortedMap<String, String> secretValues() {
     SortedMap<String, String> values = new TreeMap<>();
     secrets.forEach((name, value) -> values.put(name, value.data()));

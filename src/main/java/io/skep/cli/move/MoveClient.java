@@ -50,7 +50,6 @@ public final class MoveClient {
         .collect(Collectors.joining(", "));
   }
 
-  /** Starts a move from the plan's node, and returns its ID. */
   public String start(JsonNode plan, ObjectNode body, MoveOptions options) {
     body.put("leavePaths", options.leavePaths);
     if (!options.to.isEmpty()) {
@@ -97,7 +96,7 @@ public final class MoveClient {
     return move;
   }
 
-  /** Cleanup that waits for an unreachable node counts as ended, since it happens later. */
+  /** Cleanup counts as ended if it is "discarding" a copy, or "tidying" but waiting for a node. */
   private static boolean hasEnded(JsonNode move) {
     return switch (move.path("phase").asText()) {
       case "done", "failed", "discarding" -> true;

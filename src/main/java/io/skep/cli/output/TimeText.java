@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Formats the daemon's UTC timestamps for display: in the local time zone, to the second. */
+/** Formats the Skep daemon's UTC timestamps for display: in the local time zone, to the second. */
 public final class TimeText {
   private static final DateTimeFormatter DATE_TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);

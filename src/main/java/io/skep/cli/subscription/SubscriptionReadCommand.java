@@ -48,7 +48,7 @@ final class SubscriptionReadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String query = "?told=true" + (follow ? "&follow=true" : "");
+    String query = "?told=true" + (follow ? "&follow=true" : ""); // told: with readable summaries
     try (ApiClient apiClient = apiClientOptions.stream();
         Response response = apiClient.open(SubscriptionCommand.path(name) + "/events" + query)) {
       lastEventId =

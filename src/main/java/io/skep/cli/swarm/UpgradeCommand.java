@@ -142,6 +142,7 @@ public final class UpgradeCommand implements Callable<Integer> {
 
   private static String describeDowngrade(JsonNode status) {
     String oldest = status.path("oldestVersion").asText();
+    // The first event that prevents a downgrade, if there is one.
     JsonNode closedBy = status.path("closedBy");
     if (oldest.isEmpty()) {
       return "This manager is too old to tell whether there is a way back: ask an upgraded one.";

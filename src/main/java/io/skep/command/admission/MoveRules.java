@@ -22,7 +22,7 @@ public final class MoveRules {
     if (!(command instanceof MoveCommand.StartMove(MoveSpec spec))) {
       return AdmissionRule.NONE;
     }
-    return new AdmissionRule(
+    return new AdmissionRule( // A lock, so that starts are checked one at a time.
         Map.of("the start of a move", id.value()),
         view -> view.shared().moves().get(id).isPresent() ? Optional.empty() : check(view, spec));
   }

@@ -85,9 +85,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     announce();
   }
 
-  /** Clears the list of wrong clocks, because the next leader sends its own. */
   private synchronized void clearClocks() {
-    clocks.clear();
+    clocks.clear(); // The next leader sends its own list.
     connections.clocks(List.of());
   }
 
@@ -107,7 +106,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     String fingerprint = system.leads() ? PolicyFingerprint.of(system.view()) : "";
     if (!fingerprint.equals(policyFingerprint)) {
       policyFingerprint = fingerprint;
-      connections.policy(fingerprint.isEmpty() ? null : fingerprint);
+      connections.policy(fingerprint.isEmpty() ? null : fingerprint); // For certificate renewal.
     }
   }
 

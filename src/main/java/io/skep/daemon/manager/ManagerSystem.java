@@ -72,7 +72,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   /**
    * Starts to read the log, and to lead whenever this manager is elected.
    *
-   * @param swarmName the name of the swarm in log messages
+   * @param swarmName for log messages
    * @param archive provides the initial view
    * @param eventListener receives all events after the initial view, in order, before the live view
    *     does
@@ -104,7 +104,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     this.leadership = journal.leadership().subscribe(new LeadershipHandler());
   }
 
-  /** The status of the leader's control loops; empty unless this manager is the leader. */
+  /** The status of the leader's control loops ("duties"); empty unless this manager leads. */
   public List<DutyStatus> duties() {
     RunningDuties running = duties;
     return running == null ? List.of() : running.status();
@@ -123,7 +123,6 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return leads() || unappliedEvents() <= MAX_UNAPPLIED_EVENTS;
   }
 
-  /** The number of events in this manager's log that the view has not applied yet. */
   private long unappliedEvents() {
     return length() - Math.max(view.current().index(), journal.log().lastArchivedIndex());
   }
@@ -196,7 +195,6 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
         || (follows && hasSwarmObject() && view.current().index() >= journal.log().lastIndex());
   }
 
-  /** Completes when this manager becomes the leader for the first time. */
   CompletionStage<Void> whenFirstLeading() {
     return commands.firstLeadership();
   }
@@ -230,7 +228,6 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return view.current().cluster() != null;
   }
 
-  /** Why the swarm's data is not available yet; empty if it is. */
   public Optional<String> notLoadedReason() {
     return hasSwarmObject()
         ? Optional.empty()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The API socket at Docker's default path, after {@code skep docker-socket enable}. It uses
- * systemd's socket activation, so it exists before the daemon starts and survives restarts.
+ * systemd's socket activation, so it exists before the Skep daemon starts and survives restarts.
  */
 public final class ActivatedSocket {
   /** The target of the symlink at Docker's default path. */
@@ -31,7 +31,6 @@ public final class ActivatedSocket {
 
   private ActivatedSocket() {}
 
-  /** Whether systemd has passed a socket to this process. */
   static boolean isActivated() {
     return "1".equals(System.getenv("LISTEN_FDS"))
         && String.valueOf(ProcessHandle.current().pid()).equals(System.getenv("LISTEN_PID"));
@@ -51,7 +50,7 @@ public final class ActivatedSocket {
     }
   }
 
-  /** Returns the engine's actual address, which differs if Skep has taken over its path. */
+  /** Returns the Docker Engine's actual address, which differs if Skep has taken over its path. */
   public static String resolveEngineAddress(String configured) {
     return configured.startsWith(UNIX)
             && SocketPaths.same(configured.substring(UNIX.length()), SocketPaths.DEFAULT)
@@ -60,7 +59,6 @@ public final class ActivatedSocket {
         : configured;
   }
 
-  /** Serves the API on the activated socket, if this process has one. */
   public static void serveBy(ApiServer server) throws IOException {
     if (!isActivated()) {
       return;

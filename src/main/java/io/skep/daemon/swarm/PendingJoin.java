@@ -51,7 +51,6 @@ final class PendingJoin {
     this.done = done;
   }
 
-  /** Returns a copy of the stage that fails after a timeout. */
   static CompletionStage<Void> withTimeout(
       CompletableFuture<Void> done, BooleanSupplier isAdmitted) {
     return withTimeout(

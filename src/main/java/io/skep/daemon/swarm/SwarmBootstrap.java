@@ -76,7 +76,7 @@ public final class SwarmBootstrap {
                 1,
                 null,
                 null,
-                secretCipher.seal(UnlockKey.create(random).text()),
+                secretCipher.seal(UnlockKey.create(random).text()), // The unlock key.
                 null)
             : null;
     this.state = state;
@@ -109,8 +109,8 @@ public final class SwarmBootstrap {
   }
 
   /**
-   * The initial state of a new swarm's first node. Chooses free ports, and stores the sources of
-   * its addresses in the swarm's directory.
+   * Returns the initial state of a new swarm's first node. Chooses free ports, and records in the
+   * swarm's directory how the node's addresses were chosen.
    */
   static SwarmState initialState(
       SwarmInit request, @Nullable String defaultAdvertise, Path directory)

@@ -18,10 +18,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Runs {@code skep doctor}: the node's health check, plus checks for problems that are not fatal
- * yet, but need an operator.
- *
- * @param warnings about the settings
- * @param executor must allow blocking
+ * yet, but need an operator. "Duties" are the leader's control loops. The executor must allow
+ * blocking.
  */
 public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
 
@@ -30,19 +28,12 @@ public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
     EngineState describe() throws IOException;
   }
 
-  /**
-   * What the Docker engine reports about itself.
-   *
-   * @param inSwarm whether it is a node of a Docker swarm
-   * @param directories its data directory and its image directory
-   */
+  /** The engine's version, whether it is in a Docker swarm, and its data and image directories. */
   public record EngineState(String version, boolean inSwarm, List<Path> directories) {}
 
   /**
-   * Runs all checks; blocks.
-   *
-   * @param components the status of each component of the health check, by name
-   * @param membership the node's swarm state, as {@code docker info} shows it
+   * Runs all checks; blocks. {@code components} has the health check's status of each component,
+   * and {@code membership} is the node's swarm state, as {@code docker info} shows it.
    */
   public List<Check> examine(
       Map<String, String> components,

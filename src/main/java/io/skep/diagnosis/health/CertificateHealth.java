@@ -21,7 +21,7 @@ public final class CertificateHealth {
   /** How a node replaces a certificate that no other node accepts. */
   enum Renewal {
     WORKER_TOKEN,
-    /** For a manager that has not received the swarm's data yet. */
+    /** For a manager that has not joined the Raft group yet. */
     MANAGER_TOKEN,
     OWN_KEY,
     EXTERNAL_CA
@@ -53,7 +53,7 @@ public final class CertificateHealth {
     if (!node.state().isManager()) {
       return Renewal.WORKER_TOKEN;
     }
-    if (!node.state().member()) {
+    if (!node.state().member()) { // Has not joined the Raft group.
       return Renewal.MANAGER_TOKEN;
     }
     boolean hasNoCaKey =

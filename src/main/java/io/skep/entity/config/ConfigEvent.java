@@ -5,11 +5,7 @@ import io.skep.model.spec.PayloadSpec;
 
 /** Events of a config. */
 public sealed interface ConfigEvent {
-  /**
-   * The config was created.
-   *
-   * @param payload the encrypted content; cannot be decrypted after the config is removed
-   */
+  /** The payload is the config's encrypted content; it is unreadable once the config is removed. */
   record ConfigCreated(PayloadSpec spec, SealedBytes payload) implements ConfigEvent {}
 
   /** The labels were changed. */

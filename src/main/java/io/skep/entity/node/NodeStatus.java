@@ -4,13 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.model.json.DockerJson;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The observed status of a node.
- *
- * @param state a {@link NodeState}
- * @param message why the node has this state
- * @param address its IP address
- */
+/** A node's observed {@link NodeState}, the reason for that state, and its IP address. */
 @DockerJson
 public record NodeStatus(
     String state, @Nullable String message, @JsonProperty("Addr") @Nullable String address) {
@@ -23,7 +17,6 @@ public record NodeStatus(
   /** The end of the message for a node in state unknown of which only the daemon is down. */
   public static final String TASKS_KEPT_SUFFIX = "its tasks run on until it is back";
 
-  /** The message for a node that is down because it has left. */
   public static final String LEFT = "node left the swarm";
 
   /** The message for a worker between its promotion and its first session as a manager. */

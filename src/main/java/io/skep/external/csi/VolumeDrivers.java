@@ -21,9 +21,8 @@ public interface VolumeDrivers {
   List<String> names();
 
   /**
-   * Returns the paths of the drivers that are enabled Docker plugins, without calling the drivers.
-   *
-   * @throws DriverException if the Docker Engine cannot list its plugins
+   * Returns the paths of enabled Docker plugin drivers, without calling them. Throws {@link
+   * DriverException} if the Docker Engine cannot list its plugins.
    */
   default List<DriverPaths> pluginPaths() {
     return List.of();

@@ -17,7 +17,6 @@ public final class NodeLogins {
   public static final NodeLogins NONE =
       new NodeLogins(new LoginSettings(List.of(), Optional.empty(), Duration.ZERO));
 
-  /** A request to a registry. */
   public interface Attempt<T> {
     /** Sends the request with this {@code X-Registry-Auth} value; empty for no login. */
     T send(String login) throws InterruptedException;
@@ -47,10 +46,8 @@ public final class NodeLogins {
   }
 
   /**
-   * Sends a request with each login in turn, until the registry does not refuse one. Blocks.
-   *
-   * @param serviceLogin the service's login; empty for none. As in Docker Swarm, it is tried
-   *     whichever registry it names.
+   * Sends a request with each login in turn, until the registry does not refuse one. Blocks. As in
+   * Docker Swarm, the service's login (empty for none) is tried whichever registry it names.
    */
   public <T> Outcome<T> tryLogins(
       String image, String serviceLogin, Attempt<T> attempt, Predicate<T> isRefusal)

@@ -3,8 +3,10 @@ package io.skep.journal.cassandra;
 import java.util.Optional;
 
 /**
- * Checks whether Cassandra still has all events that it acknowledged. Nothing is cached, and the
- * results are correct even while a leader writes. Calls block and throw the driver's exceptions.
+ * Checks whether Cassandra still has all events that it acknowledged. A row is valid if its term (a
+ * leader's tenure) owns its index in the term history; other rows are from deposed leaders. Nothing
+ * is cached, and results are correct even while a leader writes. Calls block and throw the driver's
+ * exceptions.
  */
 final class LogCheck {
   private final Tables tables;

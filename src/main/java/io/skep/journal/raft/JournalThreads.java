@@ -43,7 +43,6 @@ final class JournalThreads implements AutoCloseable {
     }
   }
 
-  /** Runs a task on the main thread after a delay. */
   void scheduleOnMain(long delayMillis, Runnable task) {
     try {
       var _ = main.schedule(task, delayMillis, TimeUnit.MILLISECONDS);

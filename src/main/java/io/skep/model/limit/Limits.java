@@ -29,9 +29,8 @@ public final class Limits {
   }
 
   /**
-   * Reads the limits; a missing setting has its default, which may depend on the heap size.
-   *
-   * @throws IllegalArgumentException if a value is out of range
+   * Reads the limits, and throws {@link IllegalArgumentException} if one is out of range. A missing
+   * setting has its default; a default of 0 stands for one derived from the heap size.
    */
   public static Limits of(Config config, long maxHeapBytes) {
     Map<Limit, Long> values = new EnumMap<>(Limit.class);
@@ -85,7 +84,6 @@ public final class Limits {
     return Objects.requireNonNull(values.get(limit));
   }
 
-  /** Returns a rejection if the value exceeds the limit. */
   public Optional<Exceeded> check(Limit limit, String description, long value) {
     return value > max(limit) ? Optional.of(exceeded(limit, description, value)) : Optional.empty();
   }

@@ -108,7 +108,6 @@ final class CronExpression {
     return fixedTime;
   }
 
-  /** Whether a day matches if either the day of the month or the weekday does. */
   boolean matchesEitherDay() {
     return eitherDay;
   }

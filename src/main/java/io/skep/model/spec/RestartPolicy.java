@@ -18,7 +18,6 @@ public record RestartPolicy(
   private static final Duration MIN_PERIODIC_DELAY = Duration.ofMinutes(1);
   private static final RestartPolicy UNSET = new RestartPolicy(null, null, null, null);
 
-  /** Returns the policy of a spec, or one with nothing set. */
   public static RestartPolicy of(@Nullable TaskSpec spec) {
     RestartPolicy policy = spec == null ? null : spec.restartPolicy();
     return policy == null ? UNSET : policy;
@@ -34,7 +33,6 @@ public record RestartPolicy(
     return maxAttempts == null ? 0 : maxAttempts;
   }
 
-  /** Whether no task is ever replaced. */
   public boolean neverRestarts() {
     return RestartCondition.NONE.is(condition);
   }

@@ -7,7 +7,6 @@ package io.skep.model.stack;
  * @param restart whether the dependent service's tasks are replaced whenever that service's are
  */
 public record Dependency(String service, Condition condition, boolean restart) {
-  /** The state that the other service must reach. */
   public enum Condition {
     /** One of its containers has started. */
     STARTED,

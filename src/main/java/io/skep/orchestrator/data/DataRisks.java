@@ -26,7 +26,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Warns of specs that may lose the data of local volumes, for plans and {@code skep doctor}. */
+/**
+ * Warns of specs that may lose the data of local volumes, for plans and {@code skep doctor}. A slot
+ * is one replica; a volume's home is the node with its current data. The data policy says when a
+ * slot may start elsewhere without its data: never, after a timeout, or freely.
+ */
 public final class DataRisks {
   private DataRisks() {}
 
@@ -41,7 +45,6 @@ public final class DataRisks {
         && view.dataPolicy(spec) instanceof DataPolicy.After;
   }
 
-  /** Returns the warning for services for which {@link #wouldStartEmpty} is true. */
   public static String emptyStartWarning(SwarmView view, String services) {
     return "%s would start with an empty volume if its node is drained, or down for %s; label it %s=never, or set that for the swarm with: skep data policy never"
         .formatted(services, DataPolicy.labelValue(view.defaultDataPolicy()), DataPolicy.LABEL);
@@ -94,7 +97,6 @@ public final class DataRisks {
     return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
   }
 
-  /** Returns the warnings for a plan that creates or changes a service. */
   public static List<String> warnings(SwarmView view, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     if (wouldStartEmpty(view, spec)) {
@@ -123,6 +125,7 @@ public final class DataRisks {
         && !DataPolicy.allowsSharing(spec)
         && !spec.runsToCompletion()) {
       warnings.add(
+          // With ONE_WRITER, a second task that writes to the volume waits for the first.
           view.has(Default.ONE_WRITER)
                   && DataPolicy.isExplicitlyNever(spec, view.defaultDataPolicy())
               ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
@@ -215,7 +218,7 @@ public final class DataRisks {
     List<NodeId> labelledNodes =
         slots.values().stream()
             .flatMap(slot -> slot.homes().stream())
-            .filter(SlotData.Home::isNamed)
+            .filter(SlotData.Home::isNamed) // Only a label names it; no task has used it.
             .map(data::currentNode)
             .toList();
     List<SlotData.Home> homes =
@@ -242,7 +245,7 @@ public final class DataRisks {
   /** Returns a warning if a volume has files that no task uses while its service runs elsewhere. */
   public static Optional<String> unusedCopyWarning(LocalData data, VolumeRecord record) {
     if (record.state() != CopyState.FILLED
-        || !record.original().isEmpty()
+        || !record.original().isEmpty() // Renamed by a move.
         || data.usersInNeed(record).stream()
             .anyMatch(user -> data.runnableTasks(record, user).findAny().isPresent())) {
       return Optional.empty();

@@ -79,7 +79,7 @@ final class ClosedPorts implements AutoCloseable {
             break;
           }
           byte[] message = buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-          byte[] sender = from.asSlice(8, 16).toArray(ValueLayout.JAVA_BYTE);
+          byte[] sender = from.asSlice(8, 16).toArray(ValueLayout.JAVA_BYTE); // sin6_addr
           (socket == ipv4 ? parseIcmp(message) : parseIcmpv6(sender, message))
               .ifPresent(closed::add);
         }
@@ -90,7 +90,7 @@ final class ClosedPorts implements AutoCloseable {
     return closed;
   }
 
-  /** Parses an ICMP message with its IP header. Ignores packets with IP options. */
+  /** Parses ICMP type 3, code 3 with its IP header. Ignores packets with IP options (not 0x45). */
   static Optional<InetSocketAddress> parseIcmp(byte[] packet) throws UnknownHostException {
     boolean isPortUnreachable =
         packet.length >= 52
@@ -104,7 +104,7 @@ final class ClosedPorts implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Parses an ICMPv6 message, which arrives without its IP header. */
+  /** Parses ICMPv6 type 1, code 4, which arrives without its IP header. */
   static Optional<InetSocketAddress> parseIcmpv6(byte[] sender, byte[] message)
       throws UnknownHostException {
     boolean isPortUnreachable =
@@ -113,10 +113,8 @@ final class ClosedPorts implements AutoCloseable {
   }
 
   /**
-   * Returns the destination of the quoted packet; empty unless that host itself sent the message,
-   * because a firewall on the way may send one too.
-   *
-   * @param offset the offset of the quoted destination address, which the UDP header follows
+   * Returns the destination of the quoted packet (address at {@code offset}, then the UDP header).
+   * Empty unless that host itself sent the message, because a firewall on the way may send one too.
    */
   private static Optional<InetSocketAddress> quotedDestination(
       byte[] sender, byte[] message, int offset) throws UnknownHostException {

@@ -103,11 +103,8 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   /**
-   * Opens the directory, creating it if necessary.
-   *
-   * @param sideEffectsDone whether this manager has finished the side effects of all events so far.
-   *     No checkpoint is written until then, because a start from it does not replay earlier
-   *     events.
+   * Opens or creates the directory. No checkpoint is written until {@code sideEffectsDone} reports
+   * that all events so far have had their side effects, because a start from it skips those events.
    */
   public static ViewCheckpoints open(
       Path directory,
@@ -214,7 +211,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
 
   @Override
   public void offer(SwarmView view, Instant latestEventTime) {
-    // Deletes old checkpoints, because they contain data that retention has removed from the log.
+    // Deletes checkpoints before the horizon: they hold data that retention removed from the log.
     files.headMap(view.horizon().index()).values().forEach(this::discard);
     long newest = files.isEmpty() ? 0 : files.lastKey();
     if (view.index() - newest >= intervalFor(view)

@@ -34,10 +34,8 @@ public final class Overlays {
   }
 
   /**
-   * Returns the VXLAN device of a network.
-   *
-   * @param source the source address of its packets; empty for any
-   * @param vipsViaGateway whether virtual IPs resolve to the gateway's MAC address
+   * Returns the VXLAN device of a network. Its packets come from {@code source} (empty for any).
+   * With {@code vipsViaGateway}, virtual IPs resolve to the gateway's MAC address.
    */
   static VxlanDevice device(
       NetworkState state,

@@ -1,8 +1,7 @@
 package io.skep.agent.network.datapath;
 
 /**
- * A shell command that repairs a network setting.
- *
- * @param description what was wrong, for the log; empty for a routine change that is not reported
+ * A shell command that repairs a network setting. The description says what was wrong, for the log;
+ * it is empty for a routine change that is not reported.
  */
 record RepairCommand(String description, String command) {}

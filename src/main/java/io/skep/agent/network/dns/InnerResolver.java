@@ -63,10 +63,8 @@ final class InnerResolver implements Closeable {
   private volatile DnsView view;
 
   /**
-   * Starts to serve.
-   *
-   * @param forwardPermits limits the number of queries that wait for the engine
-   * @throws IOException if the container has ended, or uses the port itself
+   * Starts to serve; throws if the container has ended, or uses the port itself. The permits limit
+   * the number of queries that wait for the engine.
    */
   InnerResolver(
       NameTable names,
@@ -89,10 +87,8 @@ final class InnerResolver implements Closeable {
   }
 
   /**
-   * Returns the nftables rules that redirect the container's queries here.
-   *
-   * @param upstreamUnreachable whether the engine forwards to an address at which no server is
-   *     reachable
+   * Returns the nftables rules that redirect the container's queries here, and also those that the
+   * engine forwards, if it cannot reach its upstream server.
    */
   List<String> rules(NetworkedContainer container, boolean upstreamUnreachable) throws IOException {
     if (!upstreamUnreachable) {

@@ -8,7 +8,6 @@ public sealed interface BodyFraming {
   /** A body with a known length in bytes, 0 if there is none. */
   record Length(long bytes) implements BodyFraming {}
 
-  /** A chunked body; an empty chunk is the last one. */
   record Chunked() implements BodyFraming {}
 
   /** The body ends when the peer closes the connection; for responses only. */
@@ -20,7 +19,6 @@ public sealed interface BodyFraming {
     return declared(head.protocol(), head.headers(), NONE);
   }
 
-  /** Determines the framing of the response to a request with this method. */
   static BodyFraming of(String method, ResponseHead head) throws MalformedMessageException {
     int status = head.status();
     if (method.equals("HEAD") || status / 100 == 1 || status == 204 || status == 304) {

@@ -3,11 +3,7 @@ package io.skep.api.http.message;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * The head of a request: its first line and its headers.
- *
- * @param protocol {@code HTTP/1.1} or {@code HTTP/1.0}
- */
+/** The head of a request: its first line and headers. The protocol is HTTP/1.1 or HTTP/1.0. */
 public record RequestHead(String method, String target, String protocol, Headers headers) {
 
   static RequestHead parse(List<String> lines) throws MalformedMessageException {
@@ -31,7 +27,6 @@ public record RequestHead(String method, String target, String protocol, Headers
     return new RequestHead(method, other, protocol, headers);
   }
 
-  /** Whether the client may send another request on the connection after this one. */
   public boolean keepsAlive() {
     return HeadLines.keepsAlive(protocol, headers);
   }

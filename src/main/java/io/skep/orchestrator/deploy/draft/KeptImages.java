@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Compose does not pull a newer image unless asked, and one may migrate data irreversibly.
  *
  * @param isCompose false for stack files, whose services follow their tags unless taken over
- * @param takesOver whether the new services replace the containers of a Compose project
+ * @param takesOver whether the new services replace the containers of a Compose project; they then
+ *     get the policy {@code TAKEN_OVER}, which pulls only a missing image
  * @param wantsLatest whether the user asked for the latest image of each tag
  */
 public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLatest) {
@@ -30,14 +31,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
       ": the image is kept while the file names the same tag; to update it, deploy with"
           + " --resolve-image always";
 
-  /** Whether a warning of a draft only says that a service keeps its image. */
+  /** Whether a deployment plan's warning only says that a service keeps its image. */
   public static boolean isKeptNote(String warning) {
     return warning.endsWith(KEPT_NOTE);
   }
 
   /**
-   * Completes a spec like {@link DeclaredSpec#complete}, and applies the pull policy. Until all
-   * nodes are upgraded, the swarm may not support passing that policy to them.
+   * Adds the image's digest and platforms to a declared spec, and applies the pull policy. Until
+   * all nodes are upgraded, the swarm may not support passing that policy to them.
    */
   ServiceSpec complete(
       ServiceSpec declared,
