@@ -27,10 +27,10 @@ final class DispatcherSession {
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private @Nullable NodeDescription description;
   private long term;
-  private long generation;
+  private long generation; // the sequence number of the last assignments
   private boolean registered;
   private boolean leaving;
-  private List<TaskId> tasksMissingPayloads = List.of();
+  private List<TaskId> tasksMissingPayloads = List.of(); // payloads: secrets and configs
 
   /** Creates a session whose report batches are numbered from {@code lastBatch + 1}. */
   DispatcherSession(NodeId node, ActorRef<AgentMessage> self, int maxBatchSize, long lastBatch) {
@@ -171,9 +171,7 @@ final class DispatcherSession {
     flushReports();
   }
 
-  /**
-   * Queues a report without sending it, until the next {@link #report} or {@link #flushReports}.
-   */
+  /** Queues a report until the next {@link #report} or {@link #flushReports}. */
   void hold(TaskReport report) {
     reports.hold(report);
   }

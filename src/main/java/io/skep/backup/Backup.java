@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Inside is a gzipped sequence of CBOR values: a {@link Header}, then each {@link CopiedEvent}.
  */
 final class Backup implements RestoreSource {
-  /** Allows long strings: the header's key tree is one, and grows with each removed secret. */
+  /** Allows long strings: one in the header holds all secrets' keys, and grows on removals. */
   private static final StreamReadConstraints LIMITS =
       StreamReadConstraints.builder().maxStringLength(NodeKeys.Shared.MAX_BYTES).build();
 
@@ -80,11 +80,8 @@ final class Backup implements RestoreSource {
   private final Header header;
 
   /**
-   * Opens a backup and reads its header.
-   *
-   * @param keys age secret keys, separated by whitespace; one must belong to a recipient of the
-   *     file
-   * @throws StartupException if no key fits, or the file is not a backup that this release can read
+   * Opens a backup and reads its header. The keys are age secret keys, separated by whitespace.
+   * Throws {@link StartupException} if none fits, or this release cannot read the file as a backup.
    */
   Backup(Path file, String keys) throws IOException {
     this.file = file;
@@ -95,11 +92,7 @@ final class Backup implements RestoreSource {
     }
   }
 
-  /**
-   * Writes a backup to a file that does not exist.
-   *
-   * @param abortCheck runs before each batch of events, and aborts the backup by throwing
-   */
+  /** Writes a new file. {@code abortCheck} runs before each batch, and aborts by throwing. */
   static void write(
       Path file,
       List<RecipientStanzaWriter> recipients,
@@ -166,7 +159,6 @@ final class Backup implements RestoreSource {
     }
   }
 
-  /** Passes all events to the consumer in order, in batches. */
   void read(Consumer<List<CopiedEvent>> consumer) throws IOException {
     try (FileChannel channel = FileChannel.open(file);
         JsonParser in = decrypt(channel)) {

@@ -14,10 +14,7 @@ final class CertificateCheck {
 
   private CertificateCheck() {}
 
-  /**
-   * Throws {@link PkiException} unless the chain certifies the request's key for this identity and
-   * leads to a trusted root.
-   */
+  /** Throws unless the chain certifies the request's key and the identity, under a trusted root. */
   static void requireMatchesRequest(
       String chain, String requestPem, Identity identity, String trustedRoots) {
     X509Certificate leaf = Pem.firstCertificate(chain);
@@ -54,10 +51,7 @@ final class CertificateCheck {
     }
   }
 
-  /**
-   * Throws {@link PkiException} unless the certificate has the key of {@code rootPem} and is signed
-   * by one of the roots in {@code issuersPem}.
-   */
+  /** Throws unless the certificate has the root's key and is signed by one of the issuers. */
   static void requireCrossSigned(String crossSigned, String rootPem, String issuersPem) {
     X509Certificate certificate = Pem.firstCertificate(crossSigned);
     if (!certificate.getPublicKey().equals(Pem.firstCertificate(rootPem).getPublicKey())

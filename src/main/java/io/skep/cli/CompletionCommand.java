@@ -33,7 +33,7 @@ public final class CompletionCommand implements Runnable {
     spec.commandLine().getOut().print(script(shell, Main.commandLine()));
   }
 
-  /** Returns the script. Commands that other programs run are completed by name only. */
+  /** Returns the script. Commands that the parser lacks are completed without their options. */
   public static String script(String shell, CommandLine skep) {
     CommandList.addMissing(skep);
     return switch (shell) {

@@ -49,15 +49,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Allocates the addresses of services and tasks, and adds them to their commands. Thread-safe.
  *
- * <p>The view shows an address as used only once the event is applied. Until then it is reserved
- * here, so that concurrent commands get different addresses.
+ * <p>The view (this manager's copy of the swarm state) shows an address as used only once the event
+ * is applied. Until then it is reserved here, so that concurrent commands get different addresses.
  */
 public final class AddressReservations {
-  /**
-   * The reservation of one address.
-   *
-   * @param commands how many commands in progress use it
-   */
+  /** The reservation of one address, and how many commands in progress use it. */
   private record Reservation(String owner, int commands) {}
 
   private final Map<AllocatedAddress, Reservation> reserved = new HashMap<>();
@@ -174,8 +170,8 @@ public final class AddressReservations {
   }
 
   /**
-   * Adds the swarm's default encryption and the subnets to a new overlay network. The admission
-   * rule's lock keeps concurrent commands from getting the same subnets.
+   * Adds the swarm's default encryption and the subnets to a new overlay network. Concurrent
+   * commands get different subnets, because they hold the lock of the network admission check.
    */
   static NetworkCommand allocateForNetwork(SwarmView view, NetworkCommand command) {
     return command instanceof CreateNetwork create

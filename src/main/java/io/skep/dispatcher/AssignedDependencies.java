@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what a node needs to run a task besides the task itself: the node's description (for
- * templates), secrets, configs, networks, and the local volumes that the task expects there.
+ * templates), payloads (secrets and configs), networks, and the local volumes expected there.
  */
 final class AssignedDependencies {
   private final Decrypter decrypter;
@@ -84,6 +84,7 @@ final class AssignedDependencies {
             .toList(),
         homes.stream()
             .filter(home -> !home.isNamed() && !home.node().equals(id))
+            // Under this policy, a task never starts on a node without its data.
             .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
             .map(SlotData.Home::source)
             .toList(),

@@ -21,7 +21,6 @@ public enum AddressUse {
     };
   }
 
-  /** The state with another address for this use. */
   SwarmState withAddress(SwarmState state, String address) {
     return switch (this) {
       case ADVERTISED -> state.withAddresses(address, state.listenHost(), state.dataPathAddress());

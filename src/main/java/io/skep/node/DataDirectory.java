@@ -40,8 +40,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /**
    * Creates and locks the directory, and restores a damaged {@code state.json} from its copy.
-   *
-   * @throws StartupException if another daemon uses it, or it is not writable
+   * Throws {@link StartupException} if another daemon uses it, or it is not writable.
    */
   public static DataDirectory lock(Path root) {
     try {
@@ -121,7 +120,7 @@ public final class DataDirectory implements AutoCloseable {
     return root.resolve("swarm");
   }
 
-  /** Moves the data of a swarm that this node has left to {@code left/}. */
+  /** Moves a former swarm's data to {@code left/}, without the files that reserve disk space. */
   public void archiveLeftSwarm(String name, Instant now) throws IOException {
     Directories.delete(JournalLocation.journalDir(swarm()).resolve(SwarmJournal.RESERVE_DIRECTORY));
     Path left = Files.createDirectories(root.resolve("left"));
@@ -130,9 +129,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Deletes what an interrupted {@code swarm init} has left behind.
-   *
-   * @throws StartupException if the swarm was complete, and only its state is gone
+   * Deletes what an interrupted {@code swarm init} has left behind. Throws {@link StartupException}
+   * if the swarm was complete, and only its state file is gone.
    */
   public void dropUnfinishedSwarm() throws IOException {
     if (hasRun(swarm()) && !SwarmState.existsIn(swarm())) {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plans the canary tasks of a replicated service.
+ * Plans the canaries of a replicated service: the few new tasks that try out an update.
  *
  * <p>A canary shares its slot with an old task. Until the promotion, the rest of the planner sees
  * neither the canaries nor their spec, so it restarts, moves and scales the old tasks as if there
@@ -124,7 +124,7 @@ final class CanaryPlan {
         Optional<Long> lossEvent = lossEventIndex(canary);
         boolean stays =
             lossEvent.isEmpty()
-                && canary.task().revision() >= progress.phase().since()
+                && canary.task().revision() >= progress.phase().since() // not superseded
                 && canarySlots.size() < progress.desiredCount()
                 && canarySlots.add(slot);
         if (!stays) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Encodes and decodes {@link Frame}s, and splits large assignments into parts. */
+/** Encodes, decodes and splits {@link Frame}s, the messages between agents and managers. */
 public final class FrameCodec {
   private static final Logger LOG = LoggerFactory.getLogger(FrameCodec.class);
 
@@ -51,7 +51,7 @@ public final class FrameCodec {
   /** The maximum number of objects of one kind in one part of a {@link NetworkUpdate}. */
   private static final int MAX_ENTRIES_PER_PART = 5_000;
 
-  /** Heartbeats are all that an idle node sends, so they are coded without Jackson. */
+  /** Idle nodes send only heartbeats, so these bypass Jackson. "well" means healthy. */
   private static final String HEARTBEAT = "{\"t\":\"beat\",\"well\":true}";
 
   private static final String HEARTBEAT_PREFIX = "{\"t\":\"beat\",\"well\":true,\"at\":\"";
@@ -59,11 +59,7 @@ public final class FrameCodec {
 
   private FrameCodec() {}
 
-  /**
-   * Encodes a frame as JSON.
-   *
-   * @throws FrameException if it is larger than {@link #MAX_FRAME_CHARS}
-   */
+  /** Encodes a frame as JSON; throws {@link FrameException} if it is too large. */
   public static String encode(Frame frame) {
     if (frame instanceof Frame.Heartbeat beat && beat.well() && beat.conditions().isEmpty()) {
       Instant at = beat.at();
@@ -82,11 +78,7 @@ public final class FrameCodec {
     }
   }
 
-  /**
-   * Decodes a frame from JSON; logs and skips frames of an unknown type.
-   *
-   * @throws FrameException if the text is not a frame
-   */
+  /** Skips a frame of unknown type; throws {@link FrameException} if the text is no frame. */
   public static Optional<Frame> decode(String text) {
     if (text.equals(HEARTBEAT)) {
       return Optional.of(new Frame.Heartbeat(true));
@@ -132,7 +124,7 @@ public final class FrameCodec {
       case Frame.Reports each ->
           each.reports().stream().flatMap(report -> Stream.of(report.id(), report.status()));
       case Frame.Networks each -> Stream.of(each.update());
-      case Frame.Neighbours each -> Stream.of(each.address());
+      case Frame.Neighbours each -> Stream.of(each.address()); // the node's gossip peers
       case Frame.Role each -> Stream.of(each.role());
       case Frame.Logs each -> Stream.of(each.id(), each.task(), each.options());
       case Frame.LogsEnd each -> Stream.of(each.id());
@@ -140,16 +132,16 @@ public final class FrameCodec {
       // A request or response of a later release is decoded as null.
       case Frame.Ask _, Frame.Answer _ -> Stream.empty();
       case Frame.Heartbeat _,
-          Frame.Pace _,
+          Frame.Pace _, // sets the heartbeat interval
           Frame.Leave _,
           Frame.Stop _,
           Frame.Assign _,
           Frame.NetworksApplied _,
-          Frame.Stored _,
-          Frame.Again _,
+          Frame.Stored _, // acknowledges task reports
+          Frame.Again _, // requests a new registration
           Frame.Managers _,
-          Frame.Cell _,
-          Frame.StandBy _,
+          Frame.Cell _, // assigns a gossip group
+          Frame.StandBy _, // requests standby sessions with the other managers
           Frame.Clocks _ ->
           Stream.empty();
     };
@@ -159,9 +151,7 @@ public final class FrameCodec {
     return text.substring(0, Math.min(text.length(), 40));
   }
 
-  /**
-   * Splits an assignment into parts that fit into a frame each, unless a single task is too large.
-   */
+  /** Splits assignments into parts that fit a frame each, unless one task is too large. */
   public static List<Assign> split(Assignments assignments) {
     List<Assign> parts = new ArrayList<>();
     List<AssignedTask> tasks = assignments.tasks();

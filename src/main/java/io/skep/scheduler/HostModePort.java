@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A port that a task occupies on its node. */
 record HostModePort(String protocol, long port) {
-  /**
-   * Returns the ports of an endpoint that are published in host mode. Those without a fixed number
-   * are left out: the engine assigns them, so they cannot conflict.
-   */
+  /** Returns the host-mode ports, except those that the engine assigns, which cannot conflict. */
   static List<HostModePort> of(@Nullable EndpointSpec endpoint) {
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
     return ports == null

@@ -26,8 +26,8 @@ import org.pcollections.PMap;
  * The subnets, IP addresses and published ports allocated to networks, services and tasks.
  *
  * <p>The leader chooses them with the {@code allocate} methods and stores its choices in the
- * events. Events of early releases lack them, so the view derives those addresses in log order. The
- * rules for that must never change, because addresses in use would be allocated again.
+ * events. Events of early releases lack them, so each manager derives those addresses as it replays
+ * the log. The rules for that must never change, because addresses in use would be allocated again.
  *
  * @param lastCut the last address of the subnet most recently allocated from the swarm's pools
  * @param lastPorts the most recently assigned port, by protocol
@@ -61,10 +61,8 @@ public record AddressAllocations(
   }
 
   /**
-   * Chooses the subnets and VXLAN IDs of a new overlay network. Returns empty if the network needs
-   * none, or if there is no free subnet.
-   *
-   * @param routes the routes of all nodes, which the subnet avoids as far as the pools allow
+   * Chooses the subnets and VXLAN IDs of a new overlay network, avoiding the nodes' routes as far
+   * as the pools allow. Returns empty if the network needs none, or if there is no free subnet.
    */
   public Optional<NetworkAllocation> allocate(
       NetworkSpec spec, @Nullable Versioned<Cluster> cluster, List<HostRoute> routes) {
@@ -236,9 +234,7 @@ public record AddressAllocations(
 
   /**
    * Chooses the virtual IPs and published ports of a service, keeping those that it already has.
-   *
-   * @param reserved whether an address is reserved for another command in progress
-   * @return the addresses, without a virtual IP for any network that is full
+   * Skips addresses that other commands have {@code reserved}. A full network yields no virtual IP.
    */
   public ServiceAddresses allocate(
       ServiceId id,

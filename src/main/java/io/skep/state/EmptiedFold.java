@@ -21,9 +21,9 @@ import java.util.List;
 import org.pcollections.PMap;
 
 /**
- * Applies <i>emptied</i> events, whose content history retention has removed. Their objects no
- * longer exist at the horizon (the point from which the history is complete), so dropping those
- * objects makes the view exact there, even if it started from a view that still had them.
+ * Applies <i>emptied</i> events, whose content history retention has erased, to a view (a copy of
+ * the swarm state). Their objects no longer exist at the horizon (the log index from which history
+ * is complete), so dropping them makes the view exact there, even if it started out with them.
  *
  * <p>An emptied service update does not drop its service. Either the service's removal follows, or
  * the update was an old job run or scaling that the next update replaces entirely.
@@ -38,7 +38,7 @@ final class EmptiedFold {
    * when it was restored from an older copy of the log. Such an event is treated as emptied too.
    */
   static boolean isOrphaned(SwarmView view, LoggedEvent logged) {
-    if (!view.horizon().isAhead()) {
+    if (!view.horizon().isAhead()) { // The view has passed the horizon.
       return false;
     }
     SharedObjects shared = view.shared();

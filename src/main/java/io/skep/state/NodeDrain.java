@@ -8,9 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grace period in which the tasks of a drained node are moved off it gradually.
- *
- * @param deadline when all remaining tasks are stopped; {@link Instant#MAX} for never
+ * The grace period in which the tasks of a drained node are moved off it gradually. At the deadline
+ * ({@link Instant#MAX} for never), all remaining tasks are stopped.
  */
 public record NodeDrain(Instant since, Instant deadline) {
   /** Returns the drain of a node; empty if the node is not set to drain. */

@@ -54,16 +54,11 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
 
   public sealed interface Message {}
 
-  /** Delivers the certificate policy that the node should follow. */
   public record ApplyPolicy(CertificatePolicy policy) implements Message {}
 
   public record FetchPolicy() implements Message {}
 
-  /**
-   * A manager has announced the fingerprint of the current policy.
-   *
-   * @param fingerprint the fingerprint; null if no manager is connected that would announce changes
-   */
+  /** A manager has announced the policy's fingerprint; null if no connected manager announces. */
   public record PolicyAnnounced(@Nullable String fingerprint) implements Message {}
 
   private record PollTick() implements Message {}
@@ -71,7 +66,6 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private record PolicyFetched(CertificatePolicy policy, @Nullable String fingerprint)
       implements Message {}
 
-  /** Changes the interval at which the policy is polled. */
   public record SetPollInterval(Duration interval) implements Message {}
 
   public record RenewNow() implements Message {}
@@ -105,11 +99,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     timers.startTimerWithFixedDelay(new PollTick(), settings.policyInterval());
   }
 
-  /**
-   * Creates the actor.
-   *
-   * @param random returns values from 0 to 1, which spread the requests of all nodes over time
-   */
+  /** Creates the actor. {@code random}, from 0 to 1, spreads the nodes' requests over time. */
   public static Behavior<Message> create(
       Credentials credentials,
       RenewalClient renewalClient,
@@ -284,7 +274,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
    * trusted because the manager that sent them was authenticated with the old ones.
    */
   private Behavior<Message> applyPolicy(ApplyPolicy message) {
-    if (message.policy().roster() != null) {
+    if (message.policy().roster() != null) { // the swarm's managers and removed nodes
       credentials.updateRoster(message.policy().roster());
     }
     if (renewing) {

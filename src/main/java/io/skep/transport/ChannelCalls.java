@@ -22,8 +22,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Sends requests and opens sessions over channels, the length-prefixed protocol of {@link
- * ControlSocket}. Fails with {@link Channels.Unsupported} if HTTP must be used. Thread-safe.
+ * Sends requests and opens sessions between nodes over channels: connections with a length-prefixed
+ * protocol. Fails with {@link Channels.Unsupported} if HTTP must be used. Thread-safe.
  */
 final class ChannelCalls {
   private final Channels channels;
@@ -113,7 +113,7 @@ final class ChannelCalls {
     return opened;
   }
 
-  /** Sends a request on a dedicated channel, then returns the raw TCP connection. Blocks. */
+  /** Sends a request on a dedicated channel; returns its TCP socket and a key from TLS. Blocks. */
   KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {

@@ -30,7 +30,7 @@ final class ComposeTmpfs {
                 && (isFromCompose
                     || requestedOptions(mount).anyMatch(TmpfsOptions::isExtendedOption));
     if (hostConfig.get("Mounts") instanceof ArrayNode mounts) {
-      if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) {
+      if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) { // runs with Compose semantics
         // Use ShmSize, because ipc: host and ipc: service:NAME do not share a /dev/shm mount.
         mounts
             .valueStream()

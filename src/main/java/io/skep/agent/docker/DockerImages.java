@@ -41,7 +41,7 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
   }
 
   @Override
-  public List<LocalImage> pinned() {
+  public List<LocalImage> pinned() { // those that Skep has tagged because no registry has them
     return api.get("/images/json", QueryString.NONE)
         .valueStream()
         .filter(

@@ -52,24 +52,21 @@ final class NetworkedReader {
   }
 
   /**
-   * The facts about a container that only an inspection shows; see {@link NetworkedContainer}.
-   *
-   * @param dns the container's name servers
-   * @param gateway the network that this node has connected for its default route; empty for none
+   * The facts about a container that only an inspection shows. {@code gateway} names the network
+   * that this node has connected for the container's default route; empty for none.
    */
   record Details(
       long pid, Map<String, String> links, List<String> dns, String hostname, String gateway) {
     static final Details GONE = new Details(0, Map.of(), List.of(), "", "");
   }
 
-  /** Parses the response of {@code /containers/ID/json}. */
   static Details parseDetails(JsonNode json) {
     Map<String, String> links = new TreeMap<>();
     String gateway = "";
     for (Map.Entry<String, JsonNode> network : json.at(NETWORKS).properties()) {
       if (GatewayEndpoints.isGatewayEndpoint(network.getValue())) {
         gateway = network.getKey();
-        continue; // These links are the dummies of GatewayMasks.
+        continue; // Its links are dummies that hide names from Docker's DNS server.
       }
       for (JsonNode link : network.getValue().path("Links")) {
         // NAME, NAME:ALIAS, or /NAME:/CONTAINER/ALIAS
@@ -157,6 +154,7 @@ final class NetworkedReader {
             details.gateway().isEmpty() ? List.of() : localNetworks(json, details)));
   }
 
+  // The names by which Docker's DNS server knows the container in the gateway network.
   private static List<String> gatewayNames(JsonNode json, Details details) {
     NetworkEngine.ListedContainer container = ContainerReader.parseListed(json);
     return Stream.of(

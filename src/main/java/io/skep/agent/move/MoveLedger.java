@@ -14,18 +14,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Records in a file what this node has done for recent volume moves, so that a late or repeated
- * order from the leader changes nothing, even after a restart. A version is the log index of the
- * event that caused an order. Thread-safe.
+ * Records in a file what this node has done for recent moves of local volumes between nodes, so
+ * that a late or repeated order from the leader changes nothing, even after a restart. A version is
+ * the log index of the event that caused an order. Thread-safe.
  */
 final class MoveLedger {
   private static final int MAX_ENTRIES = 2_000;
 
   /** How a move ended on this node. The names are stored, so they must never change. */
   enum Outcome {
-    ADOPTED,
-    DISCARDED,
-    SET_ASIDE
+    ADOPTED, // The copies received here became the real volumes.
+    DISCARDED, // The move to this node was aborted.
+    SET_ASIDE // The volumes moved away, and the originals here were renamed to backups.
   }
 
   /** The result of a move here; {@code setAside} maps volumes to the backups of their old data. */

@@ -74,9 +74,7 @@ public record RoutingRule(
     return new RoutingRule(priority, mark, mask, from, to, device, 0, targetPriority, onlyGrouped);
   }
 
-  /**
-   * Returns a copy that accepts only routes through devices with a {@link LinkChanges#setGroup}.
-   */
+  /** Returns a copy that ignores routes through devices of the default device group, 0. */
   public RoutingRule onlyGroupedDevices() {
     return new RoutingRule(priority, mark, mask, from, to, device, table, jump, true);
   }

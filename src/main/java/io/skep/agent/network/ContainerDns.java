@@ -19,10 +19,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs DNS for this node's containers while the node has overlay networks, and keeps the records of
- * the {@link StandIn}, which answers while the daemon is down. Not thread-safe.
+ * Runs DNS for this node's containers while the node has overlay networks. Also saves the records
+ * for the {@link StandIn}, a process that answers while the Skep daemon is down. Not thread-safe.
  */
 final class ContainerDns implements Closeable {
+  // How long a query from an unknown address waits for an update that knows the address.
   private static final Duration UNKNOWN_CLIENT_TIMEOUT = Duration.ofSeconds(3);
 
   private final StandIn standIn;
@@ -43,11 +44,7 @@ final class ContainerDns implements Closeable {
     return resolvers.open(new NameTable(endpoints, ids), containers, layout.hostNameServers());
   }
 
-  /**
-   * Replaces the records, and starts or stops the name server as needed.
-   *
-   * @throws IOException if another program has a port, or the host does not have an address
-   */
+  /** Replaces the records, and starts or stops the name server; fails if it cannot bind. */
   void update(Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers)
       throws IOException {
     List<OverlayNetwork> networks = layout.networks();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A swarm object, reduced to what access rules need: its ID, name and labels. */
 record LabelledObject(String id, String name, Map<String, String> labels) {
-  /** Finds an object as the handlers do; throws {@link ApiException} unless just one matches. */
+  /** Finds an object like the API does; throws {@link ApiException} unless just one matches. */
   static LabelledObject find(SwarmView view, Kind kind, String nameOrId) {
     return switch (kind) {
       case SERVICE -> {

@@ -15,7 +15,7 @@ import io.skep.diagnosis.why.WhyContext;
 import io.skep.model.DeploymentId;
 import java.util.Optional;
 
-/** Renders a story, the readable explanation that {@code skep why} shows, as JSON. */
+/** Renders the readable explanation that {@code skep why} shows as JSON. */
 final class StoryJson {
   private StoryJson() {}
 

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Routes requests to the leader: this manager, or another one through its control port. */
+/**
+ * Routes API requests to the leader: this manager, or another one through its control port (the
+ * port for requests between nodes). The view is this manager's copy of the swarm state.
+ */
 public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
@@ -52,13 +55,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private final InFlightRequests openRequests = new InFlightRequests();
   private final InFlightRequests openWrites = new InFlightRequests();
 
-  /**
-   * Creates the route.
-   *
-   * @param commands knows whether this manager is the leader
-   * @param history finds the result of a request whose leader failed
-   * @param leaderTimeout how long a request may wait for a leader
-   */
+  /** The history is searched for the result of a request whose leader has failed. */
   public LeaderRoute(
       Managers managers,
       LiveView view,
@@ -189,10 +186,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     openRequests.close();
   }
 
-  /**
-   * Waits until the view includes all events acknowledged before this call. Returns false if that
-   * takes longer than the limit.
-   */
+  /** Waits until the view has all events acknowledged before this call; false on timeout. */
   public boolean isUpToDate(Duration timeout) {
     return upToDate()
         .handle((ignored, refusal) -> refusal == null)

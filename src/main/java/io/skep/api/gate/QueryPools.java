@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Thread pools for CPU-heavy requests: plans, past states and overviews. The pools are small, so
- * that the memory of such work is bounded. They use platform threads, because busy virtual threads
- * would starve all other requests.
+ * Thread pools for CPU-heavy requests: dry runs, past swarm states and overviews. The pools are
+ * small, so that the memory of such work is bounded. They use platform threads, because busy
+ * virtual threads would starve all other requests.
  */
 public final class QueryPools {
   private static final long IDLE_SECONDS = 10;
@@ -79,7 +79,7 @@ public final class QueryPools {
           },
           Objects.requireNonNull(pools.get(kind)));
     } catch (RejectedExecutionException full) {
-      Limit limit = Limit.WAITING_QUESTIONS;
+      Limit limit = Limit.WAITING_QUESTIONS; // the queue's capacity
       return CompletableFuture.failedFuture(
           new ApiException(
               429,

@@ -61,11 +61,7 @@ final class StreamingResponse implements ResponseInProgress, Runnable {
     this.readerDone = readerDone;
   }
 
-  /**
-   * Starts the stream and the thread that writes it.
-   *
-   * @param readerDone completes when the thread that reads from the client has ended
-   */
+  /** Starts the stream and its thread. {@code readerDone} completes when the reader thread ends. */
   static StreamingResponse start(
       RequestHead request,
       ApiResponse response,

@@ -32,7 +32,6 @@ final class RecordSchemas {
     this.config = mapper.getSerializationConfig();
   }
 
-  /** Returns a reference to the schema with this name. */
   static ObjectNode referenceTo(String name) {
     return Json.object().put("$ref", "#/components/schemas/" + name);
   }

@@ -30,7 +30,6 @@ final class TaskJson {
     return render(view, id, entry, entry.value().status().err());
   }
 
-  /** Encodes a task, showing the given error in place of the task's own. */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry, @Nullable String error) {
     boolean isJob =
         entry.value().desired() == TaskState.COMPLETE

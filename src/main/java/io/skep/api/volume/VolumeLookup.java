@@ -25,11 +25,7 @@ import java.util.function.Predicate;
 public final class VolumeLookup {
   private VolumeLookup() {}
 
-  /**
-   * Finds a volume by its ID, its name (ignoring case), or a prefix of its ID.
-   *
-   * @throws ApiException 404 if there is none, 400 if several match
-   */
+  /** Finds by ID, name (ignoring case) or ID prefix. Throws 404 if none matches, 400 if several. */
   public static VolumeId find(SwarmView view, String nameOrId) {
     Map<VolumeId, Versioned<Volume>> listed = new HashMap<>(view.shared().volumes().all());
     listed.values().removeIf(entry -> !entry.value().listed());
@@ -53,7 +49,6 @@ public final class VolumeLookup {
         (_, volume) -> volume.name().equalsIgnoreCase(nameOrId));
   }
 
-  /** Whether the client of the request may see the volume in a list. */
   static boolean isVisible(Volume volume, ApiRequest request) {
     return request
         .readRights()

@@ -54,11 +54,8 @@ public final class EventTree implements AutoCloseable {
   }
 
   /**
-   * Opens the tree and subscribes it to the log.
-   *
-   * @param directory stores the hashes
-   * @param signer signs the checkpoints; its name identifies the log and is the same on all
-   *     managers
+   * Opens the tree stored in the directory, and subscribes it to the log. The signer's name
+   * identifies the log, and is the same on all managers.
    */
   public static EventTree open(EventLog log, Path directory, SignerKey signer) throws IOException {
     return new EventTree(log, TreeFiles.open(directory), signer);
@@ -66,7 +63,7 @@ public final class EventTree implements AutoCloseable {
 
   private void onEvents(List<StoredEvent> events) {
     try {
-      if (events.getFirst().place() != EventPlace.LIVE) {
+      if (events.getFirst().place() != EventPlace.LIVE) { // in the archived part of the log
         return;
       }
       if (events.getFirst().persistenceId().equals(LogStart.PERSISTENCE_ID)) {
@@ -169,9 +166,8 @@ public final class EventTree implements AutoCloseable {
   }
 
   /**
-   * Waits until the tree covers all events that are currently in the log, and signs it.
-   *
-   * @throws TreeUnavailableException on a timeout, or if the tree does not match the log
+   * Waits until the tree covers all events that are currently in the log, and signs it. Throws
+   * {@link TreeUnavailableException} on a timeout, or if the tree does not match the log.
    */
   public synchronized SignedTree awaitSigned(Duration timeout) throws InterruptedException {
     long expected = log.lastIndex();

@@ -81,7 +81,6 @@ public record EventSummary(
     differences = List.copyOf(differences);
   }
 
-  /** Creates the summary of an event that changes no spec. */
   public EventSummary(String actor, String subject, String action, String detail) {
     this(actor, subject, action, detail, List.of());
   }
@@ -124,7 +123,7 @@ public record EventSummary(
                   + (event.repeated() == null
                       ? ""
                       : ", " + event.repeated() + (event.repeated() == 1 ? " time" : " times")));
-      case ContainerEntered event ->
+      case ContainerEntered event -> // an exec, attach, copy or kill
           RequestSummary.of(
               actor, new DisplayNames(after), logged.recorded().meta(), event, differ.masking());
       case RequestServed event ->
@@ -135,7 +134,7 @@ public record EventSummary(
             ? new EventSummary(actor, "access", actionOf(logged), AccessSummary.detail(event))
             : withDifferences(actor, "access", actionOf(logged), rules, "");
       }
-      case EmptiedEvent event ->
+      case EmptiedEvent event -> // erased by history retention
           new EventSummary(
               actor, subjectOf(before, after, logged), "removed the event's content", "");
       case HistoryRemoved event ->

@@ -97,7 +97,7 @@ public final class ServiceStatistics {
   public boolean isRelevant(StoredEvent event) {
     return switch (EntityKind.of(event.persistenceId())) {
       case NODE -> true;
-      case SERVICE -> event.sequenceNr() == 1 || services.containsKey(idOf(event));
+      case SERVICE -> event.sequenceNr() == 1 || services.containsKey(idOf(event)); // 1: creation
       case TASK -> event.sequenceNr() == 1 || tasks.containsKey(idOf(event));
       case SWARM,
           SECRET,
@@ -187,6 +187,7 @@ public final class ServiceStatistics {
     }
     switch (event) {
       case ServiceEvent.ServiceCreated created -> {}
+      // A NOTE only records new credentials or declared replicas.
       case ServiceEvent.ServiceUpdated noted
           when noted.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
       case ServiceEvent.ServiceUpdated updated -> {

@@ -13,6 +13,8 @@ import org.slf4j.LoggerFactory;
 final class TrailSchema {
   private static final Logger LOG = LoggerFactory.getLogger(TrailSchema.class);
   private static final String SCRIPT = "/io/skep/audit/trail/trail.cql";
+
+  /** Matches the optional tables, whose partitions grow without limit. */
   private static final Pattern WIDE_TABLE = Pattern.compile("\\.audit_(by_\\w+|progress) \\(");
 
   private TrailSchema() {}

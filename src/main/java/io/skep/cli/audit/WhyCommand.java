@@ -23,10 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code skep why}: traces the state of an object back to the command, and the user, that caused
- * it.
- */
+/** {@code skep why}: traces an object's state back to the command and user that caused it. */
 @Command(
     name = "why",
     description = {
@@ -111,6 +108,7 @@ public final class WhyCommand implements Callable<Integer> {
             + "/"
             + UrlText.encode(id.replaceFirst("^/", ""));
     try {
+      // "told" requests the readable explanation instead of the events.
       return apiClient.get(apiClientOptions.json ? path : reveal.applyTo(path + "?told=true"));
     } catch (CommandFailed e) {
       if (e.status() != NOT_FOUND || kind != null) {

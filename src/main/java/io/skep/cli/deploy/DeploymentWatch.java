@@ -45,7 +45,6 @@ final class DeploymentWatch {
     this.out = out;
   }
 
-  /** Returns the exit code for a result of {@link #awaitEnd}. */
   static int exitCode(JsonNode deployment) {
     return switch (deployment.path("state").asText()) {
       case "succeeded" -> 0;
@@ -86,7 +85,7 @@ final class DeploymentWatch {
   }
 
   private ObjectNode getWithRetries(String id) {
-    return get(id, failure -> failure.status() == 0 || failure.status() >= 500);
+    return get(id, failure -> failure.status() == 0 || failure.status() >= 500); // 0: no response
   }
 
   private ObjectNode get(String id, Predicate<CommandFailed> isTransient) {
@@ -200,7 +199,7 @@ final class DeploymentWatch {
     Instant until = Instant.parse(deployment.path("endedAt").asText(Instant.MAX.toString()));
     try {
       JsonNode output = client.get(PATH + "/" + deployment.path("id").asText() + "/output");
-      if (output.hasNonNull("off")) {
+      if (output.hasNonNull("off")) { // why saving task output is disabled
         out.println("Last output: " + output.path("off").asText());
       }
       for (JsonNode task : output.path("tasks")) {

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * wait for it however long that takes, and a later run knows where to resume.
  */
 final class RollingMaintenance implements AutoCloseable {
-  /** How long services must stay at full strength, because a crashing task runs at first. */
+  /** How long services must keep all their tasks, because a crashing task runs at first. */
   private static final Duration STABILITY_PERIOD = Duration.ofSeconds(4);
 
   private final SwarmContext context;
@@ -49,7 +49,7 @@ final class RollingMaintenance implements AutoCloseable {
   private final FailoverClient managers;
   private String unlockKey = "";
 
-  /** Logs in to the hosts of the selected context. */
+  /** Opens SSH connections to the hosts of the selected context. */
   RollingMaintenance(
       ApiClientOptions options, MaintenanceOptions maintenanceOptions, PrintWriter out) {
     this.timeout = maintenanceOptions.timeout();
@@ -180,10 +180,8 @@ final class RollingMaintenance implements AutoCloseable {
   }
 
   /**
-   * Does the work on each node in turn, and stops at the first failure.
-   *
-   * @param work returns when the node's daemon has been started again
-   * @param finish changes the spec of a node that is done
+   * Does the work on each node in turn, and stops at the first failure. {@code work} returns once
+   * the node's Skep daemon has been restarted; {@code finish} then changes the node's spec.
    */
   void forEachNode(
       List<ListedNode> chosen, Consumer<ListedNode> work, Consumer<ObjectNode> finish) {

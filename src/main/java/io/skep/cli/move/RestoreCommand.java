@@ -43,7 +43,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data restore}: restores a slot's local volumes from a backup, and restarts it. */
+/**
+ * {@code skep data restore}: restores the local volumes of a slot (a replica such as {@code db.1})
+ * from a backup, and restarts it. A "run" is the one-off task that fills the new volumes.
+ */
 @Command(
     name = "restore",
     description = {
@@ -148,6 +151,7 @@ final class RestoreCommand implements Callable<Integer> {
     try (ResumeHint _ = new ResumeHint(consent.previewWriter())) {
       awaitFilled(api, runId, slotName);
     }
+    // "setsDataAside": the slot's current data is reachable, and the restore would replace it.
     if (!target.plan().path("setsDataAside").asBoolean()
         && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
       throw new CommandFailed(

@@ -104,7 +104,7 @@ public final class TokenCommand {
               token.path("role").asText(),
               token.path("usedBy").size() + "/" + token.path("uses").asText(),
               truncateToSeconds(token.path("expiresAt").asText()),
-              token.path("open").asBoolean() ? "yes" : "no");
+              token.path("open").asBoolean() ? "yes" : "no"); // neither expired nor used up
         }
         out.flush();
         return 0;

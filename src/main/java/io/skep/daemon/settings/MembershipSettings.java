@@ -9,9 +9,9 @@ import io.skep.membership.GossipSettings;
 import java.time.Duration;
 
 /**
- * Settings for failure detection and for the sessions between agents and managers.
+ * Settings for failure detection and for the sessions between agents and managers. Each key is
+ * documented in {@code reference.conf}.
  *
- * @param gossip how nodes detect failures
  * @param failureDetector when a node counts as down, and when as up again
  * @param session the managers' side of sessions
  * @param link the agents' side of sessions
@@ -29,21 +29,22 @@ public record MembershipSettings(
         new GossipSettings(
             gossip.getDuration("heartbeat"),
             gossip.getDuration("pause"),
-            gossip.getDuration("patience"),
-            gossip.getDuration("forget")),
+            gossip.getDuration("patience"), // how long the seed node may be unreachable
+            gossip.getDuration("forget")), // when an unreachable node is removed
         new FailureDetectorSettings(
-            zeroOrAtLeast(nodes, "silent", Duration.ofSeconds(1)),
+            zeroOrAtLeast(nodes, "silent", Duration.ofSeconds(1)), // until its tasks get no traffic
             zeroOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
+            // How long a node that gossip cannot reach may be silent before it is down.
             nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
-            nodes.getDuration("takeover"),
+            nodes.getDuration("takeover"), // like "quiet", after a change of leader
             nodes.getDuration("flap-window"),
-            nodes.getDuration("hold-first"),
-            nodes.getDuration("hold-most"),
+            nodes.getDuration("hold-first"), // how long a flapping node must stay up to be ready
+            nodes.getDuration("hold-most"), // the maximum of that time
             nodes.getDuration("restart-grace")),
         new SessionSettings(
             session.getDuration("beat"),
             session.getDuration("silence"),
-            session.getInt("admitted")),
+            session.getInt("admitted")), // how many agents may register at a time
         new LinkSettings(
             session.getDuration("manager-silence"),
             session.getDuration("retry-first"),

@@ -20,11 +20,7 @@ final class PekkoConfigCheck {
 
   private PekkoConfigCheck() {}
 
-  /**
-   * Does nothing if Pekko's settings are the defaults.
-   *
-   * @throws StartupException with the lines that were changed, and Pekko's reason
-   */
+  /** Throws {@link StartupException} naming the changed settings if Pekko rejects them. */
   static void run(Config config, Config defaults) {
     Config pluginConfig = ConfigFactory.parseResources("skep-plugins.conf");
     String changed =

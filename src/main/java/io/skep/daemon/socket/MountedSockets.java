@@ -22,17 +22,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the API at the sockets that containers mount in place of Docker's socket, both for tasks
- * and for plain containers (those that are not tasks). Thread-safe.
+ * Serves Skep's API at the sockets that containers mount in place of the Docker Engine's socket,
+ * both for tasks and for plain containers (those that are not tasks). Thread-safe.
  */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final @Nullable Path engine;
   private final List<Path> apiSockets;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
-  private final ServedSockets served;
+  private final ServedSockets served; // all open sockets
   private final LocalEngine localEngine;
   private final Remounts remounts;
-  private final PassedSockets passed;
+  private final PassedSockets passed; // those of plain containers
   private final PlainContainers plainContainers;
 
   public MountedSockets(

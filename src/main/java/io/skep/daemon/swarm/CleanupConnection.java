@@ -37,7 +37,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects image cleanup to the swarm: asks the leader what is needed, and logs removals. */
+/** Connects a node's image cleanup to the swarm: asks which images are needed, logs removals. */
 public final class CleanupConnection implements CleanupSwarm {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -55,7 +55,6 @@ public final class CleanupConnection implements CleanupSwarm {
     this.clock = clock;
   }
 
-  /** Starts the cleanup, if it is enabled. */
   public static Optional<ImageCleanup> start(
       DaemonOptions options, SwarmHost host, RequestLog requestLog, InstantSource clock) {
     CleanupSettings settings = CleanupSettings.of(options.settings().all());
@@ -153,7 +152,7 @@ public final class CleanupConnection implements CleanupSwarm {
                     null),
                 null,
                 null);
-    RequestLog.OpenRequest entry = requestLog.begin(withStatus.apply(0));
+    RequestLog.OpenRequest entry = requestLog.begin(withStatus.apply(0)); // 0: outcome unknown
     try {
       removal.run();
       entry.end(Optional.of(withStatus.apply(200)));

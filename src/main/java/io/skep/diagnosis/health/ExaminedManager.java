@@ -11,10 +11,11 @@ import java.util.function.Supplier;
 /**
  * A snapshot of a manager for health checks.
  *
- * @param viewError why its view has stopped following the event log
+ * @param viewError why its view (its copy of the swarm state) has stopped following the event log
  * @param signingError why it does not sign its event log
  * @param replayMismatch how its view differs from a replay of its log
- * @param duties the status of the leader's background jobs; empty on other managers
+ * @param elections detects frequent leader elections
+ * @param duties the status of the leader's control loops; empty on other managers
  * @param diskForecast forecasts the growth of its log; reads from disk
  */
 public record ExaminedManager(

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds services whose publish address labels close a routing mesh port to all clients. */
+/** Finds services whose labels publish a routing mesh port on addresses that no node has. */
 final class PublishFaults {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -32,7 +32,7 @@ final class PublishFaults {
     Map<PublishScope, Set<String>> names = new LinkedHashMap<>();
     Map<PublishScope, List<CompletableFuture<Optional<AgentAnswer>>>> pending = new HashMap<>();
     for (ServiceEndpoint service : services) {
-      PublishLabels labels = PublishLabels.of(service.publishing());
+      PublishLabels labels = PublishLabels.of(service.publishing()); // io.skep.publish.*
       for (PortConfig port : service.ports()) {
         PublishScope scope = labels.scope(port);
         if (!scope.equals(PublishScope.ANY)) {
@@ -50,6 +50,7 @@ final class PublishFaults {
 
   private static List<CompletableFuture<Optional<AgentAnswer>>> queryNodes(
       List<Peer> nodes, PortConfig port, PublishScope scope, AgentQuestions agents) {
+    // Asks how a node forwards the port, and whether it has an address in the scope.
     ReadPort question = new ReadPort("tcp", port.publishedPort(), scope.blocks());
     return nodes.stream()
         .map(

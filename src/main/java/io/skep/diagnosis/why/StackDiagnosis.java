@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Answers {@code skep why} for a stack, by the worst of its readable services. */
+/** Answers {@code skep why} for a stack, by its least healthy service that the client may read. */
 public final class StackDiagnosis {
   private static final int MAX_OTHER_SERVICES = 5;
 
@@ -40,10 +40,7 @@ public final class StackDiagnosis {
     ids.forEach((service, id) -> verdicts.put(service, context.verdict(id)));
   }
 
-  /**
-   * Returns empty if there is no such stack, or if {@code other}, another object found under the
-   * same name, is the better answer.
-   */
+  /** Returns empty if there is no such stack, or {@code other}, a namesake, is a better answer. */
   public static Optional<Diagnosis> of(
       WhyContext context, String name, Optional<NamedObject> other) {
     StackDiagnosis stack = new StackDiagnosis(context, name);

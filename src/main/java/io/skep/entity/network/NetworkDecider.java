@@ -19,14 +19,14 @@ import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.address.ContainerEndpoint;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a network. Its spec never changes; containers come and go. */
+/** Turns a network's commands into events. Its spec is fixed; standalone containers come and go. */
 public record NetworkDecider(String id) implements Decider<NetworkCommand, NetworkEvent, Network> {
   @Override
   public Decision<NetworkEvent> decide(@Nullable Network state, NetworkCommand command) {
     return switch (command) {
       case CreateNetwork create -> create(state, create);
       case AttachContainer attach -> attach(state, attach.endpoint());
-      case ObserveContainer observe -> observe(state, observe);
+      case ObserveContainer observe -> observe(state, observe); // its node has reported on it
       case DetachContainer detach ->
           state == null || !state.containers().containsKey(detach.container())
               ? Decision.noChange()

@@ -10,25 +10,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events of a cluster (CSI) volume. */
+/** Events of a cluster (CSI) volume. The "driver" is its CSI plugin. */
 public sealed interface VolumeEvent {
   /** A user requested the volume. */
   record VolumeCreated(VolumeSpec spec) implements VolumeEvent {}
 
-  /**
-   * The driver created the volume.
-   *
-   * @param detaches whether the driver can cut off a node's access by detaching
-   */
+  /** The driver created the volume; {@code detaches} if it can cut off a node by detaching. */
   record VolumeProvisioned(VolumeInfo info, boolean detaches) implements VolumeEvent {}
 
-  /** A user set the availability, which also ends a suspension. */
+  /** A user set the availability, which also ends a {@link VolumeSuspended suspension}. */
   record VolumeUpdated(String availability) implements VolumeEvent {}
 
   /**
-   * A task may use the volume. The first such task on a node begins an attachment.
-   *
-   * @param keeper the task's slot if it picked the volume from a group, so that it gets it again
+   * A task was granted use of the volume; the first on a node begins an attachment. {@code keeper}
+   * is the task's slot if it picked the volume from a group, so that the slot gets it again.
    */
   record VolumeGranted(
       Attachment.Host host,
@@ -60,9 +55,8 @@ public sealed interface VolumeEvent {
   record VolumeUnmounted(NodeId node) implements VolumeEvent {}
 
   /**
-   * The volume is taken from the node, although the node has not confirmed the unmount.
-   *
-   * @param withoutDriver whether a user declared it detached, so that the driver is not called
+   * The volume is forcibly taken from the node, which has not confirmed the unmount. With {@code
+   * withoutDriver}, a user declared it detached, so the driver is not called.
    */
   record VolumeReleased(NodeId node, String reason, boolean withoutDriver) implements VolumeEvent {}
 
@@ -72,24 +66,19 @@ public sealed interface VolumeEvent {
   /** A node with a stale mount of the volume left the swarm. */
   record VolumeNodeGone(NodeId node) implements VolumeEvent {}
 
-  /**
-   * A driver call failed with an error that it has not returned before.
-   *
-   * @param node null for the creation and the deletion
-   */
+  /** A driver call failed with a new error. The node is null for creation and deletion. */
   record VolumeFailed(
       VolumeStep step,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NodeId node,
       String error)
       implements VolumeEvent {}
 
-  /** The swarm was restored, and the original may still use the volume. Cancels a deletion. */
+  /** After a restore from backup, the old swarm may still use the volume. Cancels a deletion. */
   record VolumeSuspended() implements VolumeEvent {}
 
   /**
-   * The log may have lost its newest events, so the volume is also detached from further nodes.
-   *
-   * @param suspects the nodes to which the lost events may have attached the volume
+   * The log may have lost its newest events, so the volume is also detached from {@code suspects},
+   * the nodes to which those events may have attached it.
    */
   record VolumeDoubted(List<Attachment.Host> suspects) implements VolumeEvent {
     public VolumeDoubted {
@@ -103,10 +92,6 @@ public sealed interface VolumeEvent {
   /** A user removed the volume by force while it was attached. */
   record VolumeForgotten() implements VolumeEvent {}
 
-  /**
-   * The volume was removed.
-   *
-   * @param destroyed whether the driver has deleted its data
-   */
+  /** The volume was removed; {@code destroyed} if the driver has deleted its data. */
   record VolumeRemoved(boolean destroyed) implements VolumeEvent {}
 }

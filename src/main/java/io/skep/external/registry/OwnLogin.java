@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up and caches this node's own login for one registry, from Docker's {@code config.json}.
- * Runs at most one credential helper at a time. Thread-safe.
+ * Looks up and caches this node's own login (the credentials from {@code docker login}) for one
+ * registry, from Docker's {@code config.json}. Runs one credential helper at a time. Thread-safe.
  */
 final class OwnLogin {
   private static final Logger LOG = LoggerFactory.getLogger(OwnLogin.class);

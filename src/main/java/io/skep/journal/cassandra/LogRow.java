@@ -48,10 +48,11 @@ record LogRow(
         event.sequenceNr(),
         event.writer(),
         event.adapterManifest(),
+        // The "sealed" bytes are the encrypted payload.
         new EncryptedBlob(event.serializerId(), event.manifest(), event.sealed()));
   }
 
-  /** Returns the same event with only the digest of its payload. */
+  /** Returns the same event with its payload erased, leaving only the payload's digest. */
   LogRow emptied(byte[] digest) {
     var digestOnly =
         new EncryptedBlob(payload.serializerId(), payload.manifest(), EmptiedPayload.of(digest));

@@ -129,8 +129,8 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   /**
-   * Lets a journal with a full disk write a little from its disk reserve, for a request that may
-   * free space. See {@link io.skep.journal.SwarmJournal#releaseReserve}.
+   * Frees part of the disk reserve (preallocated files) if the disk is full, so that a request that
+   * may free space can be written. See {@link io.skep.journal.SwarmJournal#releaseReserve}.
    */
   CompletionStage<Void> makeRoom() {
     if (!config.hasDiskReserve() || (unavailable == null && disk.isEnough())) {

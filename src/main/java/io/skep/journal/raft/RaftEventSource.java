@@ -33,17 +33,14 @@ public final class RaftEventSource implements EventSource {
   }
 
   /**
-   * Opens the journal in a directory for reading.
-   *
-   * @param workDir a directory that does not exist yet; the caller deletes it afterwards
-   * @throws IOException if a file is unreadable or damaged, or if the running journal has deleted
-   *     it in the meantime
+   * Opens a journal for reading. The caller deletes {@code workDir} afterwards, which must not
+   * exist yet. Fails if a file is unreadable, damaged, or was just deleted by the running journal.
    */
   public static RaftEventSource open(Path journalDir, Path workDir) throws IOException {
     var groupDir = GroupConfig.standalone(journalDir.resolve("raft"), "reader").groupDir();
     var store = EventStore.open(workDir);
     try {
-      var checkpoint = newestCheckpoint(groupDir.resolve("sm"));
+      var checkpoint = newestCheckpoint(groupDir.resolve("sm")); // Ratis's state machine directory
       if (checkpoint.isPresent()) {
         store.replaceBy(checkpoint.get());
       }
@@ -114,7 +111,7 @@ public final class RaftEventSource implements EventSource {
         row.body().adapterManifest(),
         payload.serializerId(),
         payload.manifest(),
-        payload.sealed());
+        payload.sealed()); // the encrypted bytes
   }
 
   @Override

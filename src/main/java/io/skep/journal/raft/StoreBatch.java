@@ -61,7 +61,7 @@ final class StoreBatch implements AutoCloseable {
     }
   }
 
-  /** Deletes events from the replay index, so that recovery skips them. The rows remain. */
+  /** Deletes events from the sequence index, so that recovery skips them. The rows remain. */
   void hideEvents(String persistenceId, long from, long to) {
     try {
       if (to - from >= MAX_SINGLE_DELETES) {

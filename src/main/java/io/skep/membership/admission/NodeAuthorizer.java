@@ -57,10 +57,9 @@ public final class NodeAuthorizer implements Predicate<Identity> {
   }
 
   /**
-   * Whether this node may communicate with this manager as another manager. A manager that was
+   * Whether the node may communicate with this manager as another manager. A manager that was
    * offline for long has an outdated view, and would never catch up if it refused unknown managers.
-   * So, unless it is the leader, it also accepts the managers in its last {@link
-   * io.skep.ca.Roster}.
+   * So, unless it is the leader, it also accepts those in its roster, the last manager list it got.
    */
   public boolean isPeer(NodeId peer) {
     ViewSource current = source;

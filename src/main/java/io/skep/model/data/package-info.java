@@ -1,4 +1,4 @@
-/** The records of local volumes, and the rules by which a node compares its disk with them. */
+/** The swarm's records of local volumes, and the rules by which a node checks its disk. */
 @NullMarked
 package io.skep.model.data;
 

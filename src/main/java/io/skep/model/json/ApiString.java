@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * of an enum that implements this interface; their {@code toString} returns the string.
  */
 public interface ApiString {
-  /** Whether the text equals this constant's API string. */
   default boolean is(@Nullable String text) {
     return toString().equals(text);
   }

@@ -23,7 +23,7 @@ public final class BackupLabels {
   /** On a restore's one-off task: the slot whose volumes it restores, such as {@code db.1}. */
   public static final String RESTORES = "io.skep.run.restores";
 
-  /** The environment variable with the data's creation time, the same for all its backups. */
+  /** The environment variable with the volume data's creation time, equal for all its backups. */
   public static final String DATA_SINCE = "SKEP_DATA_SINCE";
 
   /** A restore's environment variable that is {@code true} if the slot still has its data. */
@@ -104,7 +104,6 @@ public final class BackupLabels {
     return job.withContainer(container -> container.withMounts(mounts));
   }
 
-  /** Returns the task with the environment variable set. */
   public static TaskSpec withVariable(TaskSpec task, String name, Object value) {
     return task.withContainer(
         container ->

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param remoteVolumes the volumes that look local in the spec ({@link LocalVolumes#writable}), but
  *     that the engine knows to be stored elsewhere; null if there are none
- * @param keptVolumes the {@link AnonymousVolumes} that the task's slot keeps; null if none
+ * @param keptVolumes the anonymous volumes that are retained for the replica's next task, or null
  */
 @DockerJson
 public record ContainerStatus(

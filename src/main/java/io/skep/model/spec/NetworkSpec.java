@@ -90,11 +90,8 @@ public record NetworkSpec(
   }
 
   /**
-   * A pool of addresses.
-   *
-   * @param subnet as CIDR
-   * @param range the part of the subnet to allocate from, if not all
-   * @param auxiliaryAddresses reserved addresses, by name
+   * A pool of addresses: a CIDR subnet, optionally the part of it to allocate from, and reserved
+   * (auxiliary) addresses by name.
    */
   @DockerJson
   public record IpamPool(

@@ -4,11 +4,7 @@ import io.skep.model.json.DockerJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The progress of an update.
- *
- * @param state an {@link UpdateState}
- */
+/** The progress of a service update. The state is an {@link UpdateState}. */
 @DockerJson
 public record UpdateStatus(
     @Nullable String state,

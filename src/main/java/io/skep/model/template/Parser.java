@@ -85,7 +85,6 @@ final class Parser {
         : tokens.getFirst().text();
   }
 
-  /** Creates a node that has branches. */
   private interface BranchFactory {
     TemplateNode create(Pipeline pipeline, List<TemplateNode> then, List<TemplateNode> otherwise);
   }
@@ -177,10 +176,7 @@ final class Parser {
     };
   }
 
-  /**
-   * Parses a field such as {@code .Node.ID}. Like in Go, its position in error messages is that of
-   * the second name.
-   */
+  /** Parses a field such as {@code .Node.ID}. As in Go, errors point at the second name. */
   private Operand field(Token first, boolean fromRoot) {
     List<String> names = new ArrayList<>(List.of(first.text().substring(1)));
     int offset = first.offset();

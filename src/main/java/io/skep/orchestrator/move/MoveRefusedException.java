@@ -1,6 +1,6 @@
 package io.skep.orchestrator.move;
 
-/** Thrown if a request for a move selects no data, or data that cannot move. */
+/** Thrown if a request to move local volumes to another node selects none, or immovable ones. */
 public final class MoveRefusedException extends RuntimeException {
   private final boolean invalidSlot;
 
@@ -13,7 +13,7 @@ public final class MoveRefusedException extends RuntimeException {
     this.invalidSlot = invalidSlot;
   }
 
-  /** Whether the request names a wrong slot; otherwise it conflicts with the swarm's state. */
+  /** Whether the request names a wrong slot (replica); else it conflicts with the swarm state. */
   public boolean isInvalidSlot() {
     return invalidSlot;
   }

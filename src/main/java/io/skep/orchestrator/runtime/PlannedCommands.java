@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Routes each {@link PlannedCommand} to the entity that it addresses. */
+/** Sends each command that the orchestrator has planned to its entity, such as a task. */
 public final class PlannedCommands {
   private PlannedCommands() {}
 

@@ -5,7 +5,10 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.volume.VolumeContext.User;
 import java.time.Duration;
 
-/** Plans the status changes of tasks that wait for a cluster volume or cannot have it. */
+/**
+ * Plans the status changes of tasks that wait for a cluster (CSI) volume or cannot have it. A grant
+ * is a task's right to use the volume; a cause is the log index of the triggering event.
+ */
 record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
   /**
    * How long a volume may fail on a task's node before the task is rejected, as in Swarm. The

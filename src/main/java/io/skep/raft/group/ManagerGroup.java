@@ -77,12 +77,7 @@ public final class ManagerGroup implements AutoCloseable {
     this.quorumCheck = quorumCheck;
   }
 
-  /**
-   * Checks the log, then starts this member.
-   *
-   * @throws LogCorruptException if the log is damaged; nothing is changed then
-   * @throws IOException if the disk cannot be read or written
-   */
+  /** Starts this member. A damaged log causes {@link LogCorruptException} and is not changed. */
   public static ManagerGroup start(
       GroupConfig config, StateMachine machine, StateMachineProgress progress, RequestGuard guard)
       throws IOException {
@@ -145,19 +140,14 @@ public final class ManagerGroup implements AutoCloseable {
   }
 
   /**
-   * The progress of the state machine, independent of the log.
-   *
-   * @param applied the index of the last applied entry, -1 for none
-   * @param checkpoint the index up to which the log may have been purged, -1 for none
-   * @param term the latest term that this process has seen, -1 if it has just started
+   * The index of the last applied entry, the index up to which the log may have been purged, and
+   * the latest term that this process has seen. Each is -1 if there is none.
    */
   public record StateMachineProgress(long applied, long checkpoint, long term) {}
 
   /**
-   * Submits an entry to the group.
-   *
-   * @param entry the bytes; not copied, must not be changed afterwards
-   * @return Raft's reply; if it contains an exception, the entry may still have been committed
+   * Submits an entry, which is not copied and must not be changed afterwards. If the reply contains
+   * an exception, the entry may still have been committed.
    */
   public CompletableFuture<RaftClientReply> submit(byte[] entry) {
     var request =

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the kernel's devices, routes and firewall rules match the desired ones. Reading them costs
- * more than most changes do, so they are read only to detect changes by others. Not thread-safe.
+ * more than most changes do, so they are read only to detect changes by others. A PID identifies a
+ * network namespace, and 0 the host's. Not thread-safe.
  */
 public final class KernelReconciler {
 
-  private final Shortcuts shortcuts = new Shortcuts();
+  private final Shortcuts shortcuts = new Shortcuts(); // rules that bypass the firewall
 
   /** The generation of the host's nftables rules after this class last wrote them. */
   private long hostGeneration;
@@ -34,11 +35,8 @@ public final class KernelReconciler {
   private boolean failed;
 
   /**
-   * An nftables table as it was written.
-   *
-   * @param generation the nftables generation of its namespace afterwards; see {@link RuleChanges}
-   * @param checksum its checksum; empty in a container, or if others changed rules while it was
-   *     read
+   * An nftables table as it was written, and its namespace's nftables generation afterwards. The
+   * checksum is empty in a container, or if others changed rules while it was read.
    */
   private record AppliedTable(Ruleset ruleset, long generation, String checksum) {
     static final AppliedTable NONE = new AppliedTable(Ruleset.NONE, 0, "");

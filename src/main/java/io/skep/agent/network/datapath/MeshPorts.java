@@ -38,12 +38,8 @@ record MeshPorts(
       new AtomicReference<>(new MeshPorts(Map.of(), new TreeMap<>(), Set.of(), Map.of()));
 
   /**
-   * Ports of one service with the same protocol and addresses. Either all or none of them equal
-   * their target port.
-   *
-   * @param ports in ascending order
-   * @param targets the target of each port
-   * @param oneTarget whether all targets are the same
+   * Ports of one service with the same protocol and addresses, in ascending order, and the target
+   * port of each. Either all or none of them equal their target port.
    */
   record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean oneTarget) {
     PublishedPort first() {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The processes of this node's tasks, as the {@link StandIn} watches them while the daemon is down
- * and reports them to other nodes. Stored as plain lines, because loading a JSON parser would delay
- * the first response. Thread-safe.
+ * The processes of this node's tasks. While the Skep daemon is down, a small helper process (the
+ * {@link StandIn}) watches them and reports them to other nodes. Stored as plain lines, because
+ * loading a JSON parser would delay the first response. Thread-safe.
  */
 public final class WatchedTasks {
   /** The first line has the port and address for probes; each further line describes a task. */

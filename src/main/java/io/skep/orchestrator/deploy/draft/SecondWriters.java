@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds services that would start writing to the storage of a running service that is not in the
- * stack's files. Sharing may be intended, so only an apparent second instance is refused.
+ * Finds services that a stack deployment would let write to the storage of a running service that
+ * is not in the stack's files. Sharing may be intended, so only an apparent second instance is
+ * refused. A step changes one service {@code from} its current version {@code to} a new one.
  */
 public record SecondWriters(List<ServiceStep> steps, List<String> warnings, List<String> problems) {
   /** Checks the steps against every service for which the deployment has no step. */
