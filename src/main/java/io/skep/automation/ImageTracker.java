@@ -66,10 +66,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     }
   }
 
-  /**
-   * Creates a tracker. It decrypts registry credentials before it compares them, because equal
-   * credentials have different ciphertexts.
-   */
+  /** Registry credentials are decrypted for comparison, as equal ones differ in ciphertext. */
   public ImageTracker(Decrypter secrets) {
     this.secrets = secrets;
   }

@@ -100,12 +100,9 @@ public final class SwarmRestore {
   /**
    * The result of a restore.
    *
-   * @param event the index of the last restored event
-   * @param time when that event was written
+   * @param time when the last restored event was written
    * @param leftOut how many later events the source has
-   * @param services the number of restored services
-   * @param lost secrets and configs without content, because their keys are missing: they were
-   *     removed since, or the swarm was restored from an export
+   * @param lost those whose keys are missing: they were removed since, or the source is an export
    * @param stoppedWebhooks the names of the webhook subscriptions that were stopped
    * @param suspendedVolumes the names of the cluster volumes whose driver calls are blocked
    * @param clientCaLost whether access control is on, and the key of its CA is missing
@@ -202,7 +199,7 @@ public final class SwarmRestore {
     restoreEvents.failMoves();
     restoreEvents.suspendVolumes();
     restoreEvents.replaceNodes(state, request.drain());
-    past.snapshotEvents()
+    past.snapshotEvents() // the state at the archive's end, if it was logged after the moment
         .forEach(
             event ->
                 commands.execute(
@@ -222,7 +219,7 @@ public final class SwarmRestore {
             source.failedTaskOutput(), past.view(), Instant.ofEpochMilli(past.last().writtenAt()));
     List<String> lost = findLostPayloads(keys);
     if (source.hasOldKeys()) {
-      keys.lock(past.cluster().unlockKey());
+      keys.lock(past.cluster().unlockKey()); // keeps the autolock setting
     }
     if (request.takeOver() || !request.drain()) {
       writeFormerNodes(folder);
@@ -238,6 +235,7 @@ public final class SwarmRestore {
         lost,
         stopped,
         past.view().shared().volumes().names().keySet().stream().sorted().toList(),
+        // a CA means access control is on
         past.view().policy().ca() != null && !source.hasOldKeys());
   }
 

@@ -39,7 +39,6 @@ final class KeyTree {
   /** The position of a tree node: its depth, and the path from the root in the highest bits. */
   private record Position(int depth, long path) {
 
-    /** The ancestor of a leaf at the given depth. */
     static Position ancestorOf(long leaf, int depth) {
       return new Position(depth, depth == 0 ? 0 : leaf >>> (DEPTH - depth) << (DEPTH - depth));
     }
@@ -57,9 +56,7 @@ final class KeyTree {
     return tree;
   }
 
-  /**
-   * Reads what {@link #toBytes} wrote; throws {@link IllegalArgumentException} for anything else.
-   */
+  /** Reads what {@link #toBytes} wrote; else throws {@link IllegalArgumentException}. */
   static KeyTree of(byte[] bytes) {
     if (bytes.length == 0 || bytes.length % NODE_BYTES != 0) {
       throw new IllegalArgumentException(

@@ -26,7 +26,6 @@ public final class UnlockKey {
     return new UnlockKey(bytes);
   }
 
-  /** Parses an unlock key; empty if the text is not one. */
   public static Optional<UnlockKey> parse(String text) {
     if (!text.startsWith(PREFIX)) {
       return Optional.empty();

@@ -29,7 +29,7 @@ final class Aliases {
           add(service.key(), new Alias(network, container));
         }
       }
-      service.get("container_name").text();
+      service.get("container_name").text(); // reports an error unless it is a string
       service.get("external_links").items().forEach(Aliases::checkExternalLink);
     }
     for (Value service : services.entries()) {
@@ -37,7 +37,7 @@ final class Aliases {
     }
   }
 
-  /** Returns the extra aliases of a service in a network, both given by their keys. */
+  /** Returns a service's extra aliases in a network; both are named as in the Compose file. */
   List<String> of(String service, String network) {
     return List.copyOf(byService.getOrDefault(service, Map.of()).getOrDefault(network, Set.of()));
   }
@@ -54,7 +54,7 @@ final class Aliases {
   private void addLink(Value services, Value service, Value link) {
     String[] parts = link.text().split(":", 2);
     if (!services.has(parts[0])) {
-      link.refuse("a service of the stack, in an enabled profile");
+      link.refuse("a service of the stack, in an enabled profile"); // what was expected
       return;
     }
     if (parts.length < 2 || parts[1].equals(parts[0])) {

@@ -9,10 +9,7 @@ import picocli.CommandLine;
 public final class DaemonMain {
   private DaemonMain() {}
 
-  /**
-   * Runs {@code daemon ...} or another command. Exits 0 after a clean stop, and 1 on bad usage, a
-   * failed start or a refused command.
-   */
+  /** Exits 0 after a clean stop; 1 on bad usage, a failed start or a refused command. */
   public static void main(String[] arguments) {
     System.exit(commandLine().execute(arguments));
   }
@@ -34,7 +31,7 @@ public final class DaemonMain {
           }
           throw failure;
         });
-    return line.setExecutionStrategy(Terminal::run);
+    return line.setExecutionStrategy(Terminal::run); // escapes control characters in the output
   }
 
   @CommandLine.Command(

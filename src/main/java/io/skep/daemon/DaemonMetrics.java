@@ -56,7 +56,7 @@ final class DaemonMetrics implements MetricsSource {
         system.managers().hasQuorum(),
         system.managers().members(),
         clockOffsets,
-        manager.replayStatus(),
+        manager.replayStatus(), // whether its in-memory state matches a replay of its log
         manager.diskOutlook());
   }
 
@@ -66,7 +66,7 @@ final class DaemonMetrics implements MetricsSource {
   }
 
   @Override
-  public long networkRepairs() {
+  public long networkRepairs() { // host network settings corrected since the start
     return swarmNode.get().map(SwarmNode::networkRepairs).orElse(0L);
   }
 

@@ -15,7 +15,7 @@ record Warnings(Settings settings, SwarmHost host) {
     List<String> all = new ArrayList<>(settings.warnings());
     host.manager()
         .ifPresent(swarm -> all.addAll(FormatRules.inactiveFeatureNotices(swarm.view().current())));
-    // If the swarm records node conditions, a manager already lists these for all nodes.
+    // If the swarm stores the problems that nodes report, a manager lists these for all nodes.
     if (host.manager()
         .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
         .isEmpty()) {

@@ -46,8 +46,6 @@ final class NetworkScopes {
   private PMap<String, OverlayNetwork> networks = HashTreePMap.empty();
   private PMap<String, ServiceEndpoint> services = HashTreePMap.empty();
   private PMap<String, TaskEndpoint> tasks = HashTreePMap.empty();
-
-  /** Services and tasks, by network. */
   private IdMultimap endpoints = IdMultimap.EMPTY;
 
   /** The tasks that have an address, by node and network. */
@@ -239,7 +237,6 @@ final class NetworkScopes {
     return Optional.ofNullable(tasks.get(id));
   }
 
-  /** Whether a service has ports in the routing mesh. */
   boolean isPublished(String id) {
     return publishedServices.contains(id);
   }

@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * Decides whether a newly elected leader hands the leadership to another manager. Raft elects any
  * manager that has the whole log, but a manager accepts no write until it has applied that log to
- * its view. Thread-safe.
+ * its in-memory state. Thread-safe.
  */
 public final class LaggingLeader {
   /** Applying this many events takes about as long as a leadership transfer. */
@@ -23,7 +23,6 @@ public final class LaggingLeader {
   /**
    * Returns the ID of the manager that should lead instead; empty to keep the leadership.
    *
-   * @param unappliedEvents how many events of the log this manager has not applied yet
    * @param successors the other managers that respond, best candidate first
    */
   public synchronized Optional<String> chooseSuccessor(

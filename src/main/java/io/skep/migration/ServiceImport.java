@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  * data, and after the databases that it uses.
  */
 final class ServiceImport {
-  private final Inventory source;
-  private final Inventory target;
+  private final Inventory source; // the objects of the Docker Swarm
+  private final Inventory target; // those that Skep has already
   private final ImportScope scope;
-  private final VolumeCopies volumes;
+  private final VolumeCopies volumes; // plans the import of cluster volumes
   private final StartDependencies dependencies;
 
   ServiceImport(Inventory source, Inventory target, ImportScope scope, VolumeCopies volumes) {
@@ -41,7 +41,7 @@ final class ServiceImport {
     this.dependencies = new StartDependencies(source, this::isGoingToRun);
   }
 
-  /** Whether others may wait for it. Not if it is missing tasks in a whole-swarm migration. */
+  /** Whether other services may wait for it. In a whole-swarm import, not if it lacks tasks. */
   private boolean isGoingToRun(Inventory.Service service) {
     long replicas = service.spec().replicas().orElse(1L);
     return replicas > 0
@@ -76,6 +76,7 @@ final class ServiceImport {
         .flatMap(each -> slotHosts(each.getValue()).dataToLocate());
   }
 
+  /** Finds the host that has the data of each replica (slot). */
   SlotHosts slotHosts(Inventory.Service service) {
     return new SlotHosts(source, target, scope, service, ServiceCopy.of(service, source));
   }

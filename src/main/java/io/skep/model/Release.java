@@ -27,7 +27,6 @@ public record Release(String version, int format) {
   /** The running release. Its version comes from the Maven build. */
   public static final Release CURRENT = new Release(builtVersion(), 5);
 
-  /** Returns the oldest release that can read this format. */
   public static Release oldestWith(int format) {
     return Stream.of(FIRST, SECOND, THIRD, FOURTH)
         .filter(release -> release.format >= format)

@@ -11,9 +11,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Queries on the anonymous volumes that service slots keep from one task to the next. */
+/**
+ * Queries on the anonymous volumes that service slots keep from one task to the next. A record's
+ * "owner" is the labels of the service that last used the volume. A slot's "home" is the node that
+ * should have its data.
+ */
 public record KeptVolumes(LocalData data) {
-  /** Returns the names of the anonymous volumes that a slot keeps. */
   public List<String> namesForSlot(String service, long slot) {
     return data.of(service).stream()
         .filter(
@@ -28,7 +31,6 @@ public record KeptVolumes(LocalData data) {
         .toList();
   }
 
-  /** Returns the non-empty anonymous volumes that the slots of a service keep. */
   public List<VolumeRecord> nonEmptyVolumes(String service) {
     return data.filledVolumes(service, (_, user) -> user.source().equals(AnonymousVolumes.SOURCE))
         .toList();
@@ -96,7 +98,7 @@ public record KeptVolumes(LocalData data) {
             (slot, data) -> {
               if (records.isEmpty()
                   && data.homesOf(List.of(AnonymousVolumes.SOURCE)).stream()
-                      .anyMatch(home -> !home.isNamed())) {
+                      .anyMatch(home -> !home.isNamed())) { // not merely named in a label
                 all.put(service + "." + slot + ".*", Map.of());
               }
             });

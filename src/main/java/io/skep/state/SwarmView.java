@@ -146,7 +146,7 @@ public record SwarmView(
       case NETWORK -> !shared.networks().containsKey(new NetworkId(id));
       case VOLUME -> !shared.volumes().all().containsKey(new VolumeId(id));
       case DEPLOYMENT -> !shared.deployments().underWay().containsKey(new DeploymentId(id));
-      case DATA, REQUEST -> true;
+      case DATA, REQUEST -> true; // events about local volumes, and requests with idempotency keys
       case SWARM, NODE, SUBSCRIPTION, MOVE, REFUSAL, ACCESS, EXEC, HISTORY, TERM -> false;
     };
   }
@@ -280,6 +280,7 @@ public record SwarmView(
         clockOffset);
   }
 
+  /** Sets the state that erased events had contributed, which makes the view complete. */
   SwarmView withDerived(
       PMap<ServiceId, PMap<Slot, RestartHistory>> nextRestarts,
       PMap<String, Long> nextRemovals,
@@ -344,17 +345,16 @@ public record SwarmView(
     return tasks;
   }
 
-  /** See {@link Cluster#separatedAfter}. */
+  /** The last event index shared with a swarm of which this is a separate restore; else 0. */
   public long separatedAfter() {
     return cluster == null ? 0 : cluster.value().separatedAfter();
   }
 
-  /** Returns the format of the events that may be written, see {@link Release#format}. */
+  /** Returns the storage format version in which events may be written. */
   public int format() {
     return cluster == null ? Release.FIRST.format() : cluster.value().format();
   }
 
-  /** Whether the swarm's event format supports this feature. */
   public boolean allows(Feature feature) {
     return feature.isIn(format());
   }
@@ -376,12 +376,12 @@ public record SwarmView(
         new VolumeBackups(new LocalData(this)).hasBackup(String.valueOf(spec.name()))
             ? new DataPolicy.Never()
             : defaultDataPolicy();
-    return has(Default.COMPOSE_WAITS)
+    return has(Default.COMPOSE_WAITS) // Compose services then default to never
         ? DataPolicy.of(spec, fallback)
         : DataPolicy.declared(spec).orElse(fallback);
   }
 
-  /** Returns the policy for a slot with data on this node. Under {@link Maintenance}, it waits. */
+  /** The policy for a slot with data on this node. During its {@link Maintenance}, it waits. */
   public DataPolicy dataPolicy(ServiceSpec spec, NodeId dataNode) {
     DataPolicy policy = dataPolicy(spec);
     return policy instanceof DataPolicy.After && isUnderMaintenance(dataNode)

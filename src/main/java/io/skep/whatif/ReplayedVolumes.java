@@ -77,7 +77,7 @@ final class ReplayedVolumes {
         || volume.attachmentOn(node).filter(each -> each.hasGrantFor(user)).isPresent()) {
       return Optional.empty();
     }
-    Keeper keeper =
+    Keeper keeper = // for a group mount: the slot that gets this volume again
         task.volumes().stream()
             .filter(each -> each.id().equals(id) && !each.source().equals(volume.name()))
             .findFirst()
@@ -87,7 +87,7 @@ final class ReplayedVolumes {
         .flatMap(each -> Volumes.host(node, each.value(), volume))
         .map(
             host ->
-                new VolumeEvent.VolumeGranted(
+                new VolumeEvent.VolumeGranted( // lets the task use the volume on this node
                     host, new Grant(user, task.slotName(), task.writesTo(id)), keeper));
   }
 }

@@ -49,7 +49,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
 
   /** Returns the spec with the chosen image, and with the label by which later tasks find it. */
   ContainerSpec applyTo(ContainerSpec spec) {
-    String runnable = engine.runnableImage(specImage());
+    String runnable = engine.runnableImage(specImage()); // the reference to run it by
     return policy() == PullPolicy.ALWAYS || !runnable.equals(specImage())
         ? spec.withImage(runnable)
         : spec.withImage(stickyImage()).withLabel(TaskLabels.KEPT_IMAGE, labelValue());
@@ -122,7 +122,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
 
   private PullPolicy policy() {
     return PullPolicy.of(task.spec())
-        .filter(_ -> task.dependencies().options())
+        .filter(_ -> task.dependencies().options()) // the leader allows these label options
         .orElse(PullPolicy.ALWAYS);
   }
 

@@ -20,9 +20,9 @@ enum UserStop {
   /** The container has been started again in the meantime, as by {@code docker restart}. */
   RESTARTED;
 
-  /** Classifies an exited container, by its last status if the engine forgot the cause. Blocks. */
+  /** Classifies an exited container; falls back on the last status if the cause is lost. Blocks. */
   static UserStop of(Engine engine, AssignedTask task, TaskStatus lastStatus, ContainerView ended) {
-    if (!task.dependencies().asCompose()) {
+    if (!task.dependencies().asCompose()) { // no Docker Compose semantics
       return NONE;
     }
     boolean isStopped =

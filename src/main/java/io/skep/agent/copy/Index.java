@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender's record of the receiver's copy of a tree after a pass, in temporary files. The
- * entries are in the order of a sorted {@link TreeWalk}: a directory, its contents, and an end
- * marker. A pool ID numbers the extra hard link that the receiver keeps to a large or hard-linked
- * file.
+ * The sender's record of the receiver's copy of a directory tree after a round of copying. It is
+ * kept in temporary files, in the order of a sorted {@link TreeWalk}: a directory, its contents,
+ * and an end marker. The receiver keeps an extra hard link to each large or hard-linked file; such
+ * a file is "pooled", and its pool ID numbers that link.
  */
 final class Index implements Closeable {
   private final ScratchFile entries;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds the containers that depend on given local networks, or share a namespace with given
- * containers. Each such dependency is a {@link Link}; Docker's {@code --link} is unrelated.
+ * containers (the owners). Each such dependency is a {@link Link}, unrelated to {@code --link}.
  *
  * @param containers the response of {@code /containers/json?all=1}
  */

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContainerLogs implements TaskLogs {
   private final Engine engine;
-  private final EngineCalls calls;
+  private final EngineCalls calls; // runs the readers; interrupts them when Skep stops
 
-  /** {@code calls} runs the readers, and interrupts them when the daemon stops. */
   public ContainerLogs(Engine engine, EngineCalls calls) {
     this.engine = engine;
     this.calls = calls;

@@ -71,7 +71,6 @@ public final class OverlayNames {
     return vxlanPort + 1;
   }
 
-  /** Returns the name of an overlay's bridge device, given its VXLAN ID. */
   public static String bridge(long vxlanId) {
     return "ov" + vxlanId;
   }
@@ -81,12 +80,10 @@ public final class OverlayNames {
     return name + "-" + id;
   }
 
-  /** Whether a bridge of this name belongs to an overlay network. */
   public static boolean isOverlay(String bridge) {
     return bridge.matches("ov[0-9]+");
   }
 
-  /** Returns the name of an overlay's VXLAN device, given its VXLAN ID. */
   public static String vxlanDevice(long vxlanId) {
     return "vx" + vxlanId;
   }

@@ -33,7 +33,6 @@ public interface ContainerNetworks extends AutoCloseable {
     }
   }
 
-  /** Sets the listener that is notified of each applied version and of repairs. */
   void setListener(Consumer<AppliedState> listener);
 
   /**
@@ -59,12 +58,7 @@ public interface ContainerNetworks extends AutoCloseable {
   /** Applies an update from the managers. Updates must arrive in the order they were sent. */
   void update(NetworkUpdate update);
 
-  /**
-   * Waits until the managers have sent this node's networks, and these are set up for a task that
-   * is about to start.
-   *
-   * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
-   */
+  /** Waits until the managers have sent this node's networks and they are set up, or throws. */
   default void prepare() {
     awaitApplied();
   }
@@ -93,9 +87,6 @@ public interface ContainerNetworks extends AutoCloseable {
    * <p>If other tasks of its service accept connections, this also waits until clients have
    * repeated their DNS queries, because some keep connecting to an address that DNS no longer
    * returns. Otherwise it waits only briefly, because the service is down in the meantime.
-   *
-   * @param task the ID of the container's task
-   * @param pid the container's main process
    */
   void drain(String task, long pid, Duration timeout);
 

@@ -22,7 +22,6 @@ final class StallWatchdog implements AutoCloseable {
     watchdogThread = Thread.ofVirtual().name("image-stall").start(this::watch);
   }
 
-  /** Sets the deadline to {@code time} from now. */
   void resetTimeout(Duration time) {
     deadlineNanos = System.nanoTime() + time.toNanos();
   }

@@ -39,11 +39,11 @@ final class MemoryContainer {
 
   final String id;
   final ContainerRequest request;
-  final Program program;
+  final Program program; // the script of its simulated behaviour
   String name;
   Phase phase = Phase.CREATED;
   Health health;
-  @Nullable Ending ending;
+  @Nullable Ending ending; // what stopped it; null if it runs or exited on its own
   private @Nullable Instant startedAt;
   private final List<Line> lines = new ArrayList<>();
   private long exitCode;
@@ -143,7 +143,7 @@ final class MemoryContainer {
             .collect(Collectors.toSet()));
   }
 
-  /** Describes this container as a user of the volume; empty if it does not mount the volume. */
+  /** Returns empty if this container does not mount the volume. */
   Optional<VolumeSurvey.User> user(String volume) {
     String task = labels().getOrDefault(TaskLabels.TASK_ID, "");
     boolean writes = summary().writableVolumes().contains(volume);

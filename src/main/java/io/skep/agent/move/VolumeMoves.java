@@ -44,8 +44,8 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private final Engine engine;
   private final EngineCalls calls;
   private final ExpectedVolumeStore data;
-  private final Departures departures;
-  private final Arrivals arrivals;
+  private final Departures departures; // the sending side
+  private final Arrivals arrivals; // the receiving side
   private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
 
   /** The IDs of the moves that a thread is working on. */
@@ -54,12 +54,10 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   /** Held while volumes are renamed, because two moves can involve the same volume. */
   private final Object renameLock = new Object();
 
-  /**
-   * Anonymous volumes that were already converted to named ones; guarded by {@link #renameLock}.
-   */
+  /** Anonymous volumes already converted to named ones; guarded by {@link #renameLock}. */
   private final Set<String> converted = new HashSet<>();
 
-  /** Keeps the ledger and scratch files in {@code folder}, which is created on first use. */
+  /** Keeps its record of moves, and scratch files, in {@code folder}, created on first use. */
   public VolumeMoves(Engine engine, EngineCalls calls, Path folder) {
     this.engine = engine;
     this.calls = calls;
@@ -134,20 +132,20 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private AgentAnswer execute(AgentQuestion.AboutMove question) {
     try {
       return switch (question) {
-        case SurveyVolumes request -> survey(request);
-        case AdoptVolumes request ->
+        case SurveyVolumes request -> survey(request); // reports sizes and users
+        case AdoptVolumes request -> // gives received copies their real names
             changed(
                 runExclusively(request.move(), request.volumes(), host -> adopt(host, request)));
-        case SetVolumesAside request ->
+        case SetVolumesAside request -> // renames volumes that have moved away
             changed(
                 runExclusively(request.move(), request.volumes(), host -> setAside(host, request)));
-        case DiscardVolumes request ->
+        case DiscardVolumes request -> // cleans up after an aborted move
             changed(runExclusively(request.move(), request.keep(), host -> discard(host, request)));
         case RemoveCopy request ->
             changed(
                 runExclusively(
                     "copies", List.of(request.volume()), host -> remove(host, request.volume())));
-        case RestoreCopy request ->
+        case RestoreCopy request -> // renames an old copy back to its volume's name
             changed(
                 runExclusively(
                     request.token(),

@@ -14,7 +14,7 @@ final class KnownManagers {
   private @Nullable String referrer;
   private Frame.@Nullable Managers doubtfulUpdate;
   private boolean sessionLost;
-  private List<String> discovered = List.of();
+  private List<String> discovered = List.of(); // further addresses to try
   private int roundRobinIndex = -1;
 
   KnownManagers(String self) {
@@ -66,14 +66,13 @@ final class KnownManagers {
             || (update.term() == current.term() && current.leader() == null));
   }
 
-  /** The managers other than this node and the given one. */
+  /** Returns the addresses of the managers other than this node and the given one. */
   List<String> othersThan(@Nullable String manager) {
     return current.managers().stream()
         .filter(each -> !each.equals(self) && !each.equals(manager))
         .toList();
   }
 
-  /** Sets additional addresses to try, replacing those discovered before. */
   void setDiscovered(List<String> addresses) {
     discovered = addresses;
   }

@@ -23,7 +23,7 @@ final class RebalanceRequest {
 
   private RebalanceRequest() {}
 
-  /** Also puts the services' IDs into the body, unless the client may update all services. */
+  /** Returns the required permissions. Puts the IDs into the body unless all may be updated. */
   static RequestActions read(RequestContext context) throws IOException {
     RequestActions actions =
         context.rights().allows(UPDATE_ALL_SERVICES) ? context.onAll() : restrictToAllowed(context);
@@ -53,7 +53,7 @@ final class RebalanceRequest {
       boolean isAllowed = context.rights().allows(update);
       if (isAllowed || !requestedNames.isEmpty()) {
         ids.add(service.id());
-        // Rebalancing skips a service that is protected by label, so that needs no approval.
+        // Rebalancing skips a service whose labels require approval, so ask for no approval.
         if (!isAllowed || !view.policy().labelsRequireApproval(service.labels())) {
           needs.putIfAbsent(update, name);
         }

@@ -23,7 +23,7 @@ record TraceEndResolver(SwarmView view) {
   private static final Pattern PORT = Pattern.compile(":(\\d{1,5})(?:/(tcp|udp|sctp))?");
   private static final int MIN_ID_PREFIX_LENGTH = 4;
 
-  /** Resolves the source. A service resolves to its newest task, preferring running tasks. */
+  /** A service resolves to its newest task, preferring running tasks. */
   TraceEnd from(String name) {
     if (name.equals("outside")) {
       return new TraceEnd.Outside();
@@ -44,7 +44,6 @@ record TraceEndResolver(SwarmView view) {
         : find(name);
   }
 
-  /** Returns the newest task of the service with this name; empty if there is none. */
   static Optional<TaskId> newest(SwarmView view, String service) {
     return view.tasks().entrySet().stream()
         .filter(entry -> entry.getValue().value().serviceName().equals(service))

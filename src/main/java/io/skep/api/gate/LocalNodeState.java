@@ -10,7 +10,6 @@ public enum LocalNodeState {
   ERROR,
   LOCKED;
 
-  /** The name in the API. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

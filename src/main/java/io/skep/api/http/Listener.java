@@ -34,7 +34,6 @@ final class Listener implements AutoCloseable {
     this(channel, address, channel);
   }
 
-  /** Wraps a channel that is already bound; {@code closer} is called to close it. */
   Listener(ServerSocketChannel channel, ListenAddress address, Closeable closer) {
     this.closer = closer;
     this.channel = channel;
@@ -71,7 +70,6 @@ final class Listener implements AutoCloseable {
     return openToAll(address);
   }
 
-  /** Listens on any address, not only on loopback. */
   static Listener openToAll(ListenAddress.Tcp address) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {

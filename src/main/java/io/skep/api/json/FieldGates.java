@@ -47,7 +47,6 @@ final class FieldGates {
 
   private FieldGates() {}
 
-  /** Removes from {@code spec}, in place, the fields that this version does not have. */
   static void apply(JsonNode spec, ApiVersion version) {
     for (AddedFields gate : GATES) {
       if (!version.atLeast(1, gate.minor())) {

@@ -38,11 +38,7 @@ final class GoShape {
 
   private GoShape() {}
 
-  /**
-   * Returns the tree with only the fields of the record, under the record's names.
-   *
-   * @throws ApiException 400 if a value has the wrong type
-   */
+  /** Returns the tree with only the record's fields; a wrong type throws a 400 error. */
   static JsonNode normalize(JsonNode node, Class<? extends Record> type) {
     if (node.isNull()) {
       return NODES.objectNode();

@@ -34,7 +34,7 @@ final class MoveJson {
       if (part == null) {
         each.put("refusal", entry.refusal());
       } else {
-        entry.replaces().forEach(each.putArray("replaces")::add);
+        entry.replaces().forEach(each.putArray("replaces")::add); // target's old copies
         each.put("freeAfter", entry.freeBytes()).set("to", host(part.to()));
       }
     }
@@ -46,7 +46,7 @@ final class MoveJson {
     ObjectNode json =
         Json.object()
             .put("id", steps.id().value())
-            .put("by", move.by())
+            .put("by", move.by()) // the client that started the move
             .put("startIndex", steps.entry().createdIndex())
             .put("phase", move.phase().apiName())
             .put("part", Math.min(move.part(), move.spec().parts().size() - 1))
@@ -61,13 +61,13 @@ final class MoveJson {
       each.set("to", host(part.to()));
       DataGroup.displayedSlots(steps.view(), part.uses()).forEach(each.putArray("slots")::add);
       part.volumes().forEach(each.putArray("volumes")::add);
-      ArrayNode copies = each.putArray("oldCopies");
+      ArrayNode copies = each.putArray("oldCopies"); // the source's renamed volumes
       part.volumes().stream()
           .map(move.oldCopies()::get)
           .filter(Objects::nonNull)
           .forEach(copies::add);
       part.volumes().stream()
-          .map(move.replaced()::get)
+          .map(move.replaced()::get) // the target's renamed volumes of the same names
           .filter(Objects::nonNull)
           .forEach(each.putArray("replaced")::add);
       if (moved) {

@@ -46,7 +46,7 @@ final class NetworkPruning implements Handler {
   /** Prunes the engine's networks first, then those of the swarm that no service uses. */
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    FilterSet filters = new FilterSet(request.filters(400));
+    FilterSet filters = new FilterSet(request.filters(400)); // the status if malformed
     return local
         .prune(request)
         .thenCompose(

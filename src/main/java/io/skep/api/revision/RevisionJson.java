@@ -17,8 +17,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders one line in the list of a service's revisions: a single revision, or a series of
- * automatic revisions (scheduled runs or scalings) folded into one line.
+ * Renders one entry in the list of a service's revisions: a single revision, or a series of
+ * automatic revisions (scheduled runs or scalings) folded into one entry.
  */
 final class RevisionJson {
   private RevisionJson() {}
@@ -45,7 +45,7 @@ final class RevisionJson {
     }
     json.put(
         "changesApplication",
-        revision.changesApplication()
+        revision.changesApplication() // false for job runs and scalings
             && (before == null || !before.spec().equals(revision.spec())));
     Series series = line.series();
     if (series != null) {

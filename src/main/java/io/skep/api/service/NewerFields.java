@@ -18,7 +18,7 @@ public final class NewerFields {
 
   private NewerFields() {}
 
-  /** Returns the JSON for a service; the same array if there is nothing to remove. */
+  /** Returns the same array if there is nothing to remove. */
   static byte[] strip(byte[] json, Service service, ApiVersion version) {
     return version.atLeast(1, 52)
             || !(hasNewerFields(service.spec()) || hasNewerFields(service.previousSpec()))
@@ -26,7 +26,6 @@ public final class NewerFields {
         : without(json, "/Spec/TaskTemplate/Resources", "/PreviousSpec/TaskTemplate/Resources");
   }
 
-  /** Returns the JSON for a task; the same array if there is nothing to remove. */
   public static byte[] strip(byte[] json, Task task, ApiVersion version) {
     return version.atLeast(1, 52) || !hasNewerFields(task.spec())
         ? json

@@ -41,7 +41,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
             text(json, "service"),
             text(json, "principal"),
             types(json.path("types")),
-            json.path("commands").asBoolean());
+            json.path("commands").asBoolean()); // only what users did themselves
     JsonNode webhook = json.path("webhook");
     Optional<When> after =
         json.has("after") ? Optional.of(parseAfter(json, now)) : Optional.empty();

@@ -39,11 +39,7 @@ final class LogPage {
   private static final int PARALLEL_READS = 8;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-  /**
-   * A position in the merged log.
-   *
-   * @param seen how many lines with exactly this time the client already has; 0 means all
-   */
+  /** A position in the merged log. The client has {@code seen} lines of this time; 0 means all. */
   record Cursor(Instant time, int seen) {
     static final Cursor END = new Cursor(Instant.MAX, 0);
 

@@ -58,7 +58,7 @@ public final class TaskRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    FilterSet filters = new FilterSet(request.filters(500));
+    FilterSet filters = new FilterSet(request.filters(500)); // Docker's status if malformed
     SwarmView view = source.get();
     filters.requireKnown(FILTERS);
     Set<ServiceId> services =

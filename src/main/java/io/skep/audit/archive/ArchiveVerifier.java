@@ -61,11 +61,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
    */
   public record Result(@Nullable Verified combined, int verifiedPieces, List<String> problems) {}
 
-  /**
-   * Creates a single-use verifier.
-   *
-   * @param knownCheckpoint a checkpoint that must be a prefix of the same log; null for none
-   */
+  /** Creates a single-use verifier. The checkpoint, if any, must be a prefix of the same log. */
   public ArchiveVerifier(
       Archive archive,
       @Nullable KnownCheckpoint knownCheckpoint,
@@ -97,7 +93,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private Result result(@Nullable Verified newest, String hint) {
     try {
       if (problems.isEmpty()) {
-        gaps.requireRecorded();
+        gaps.requireRecorded(); // retention must have recorded that it erased them
       }
     } catch (ForgedException e) {
       problems.add(e.getMessage() + hint);
@@ -161,12 +157,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
     return new ExportStart(CompactRange.empty(), before.map(Piece::name).orElse(""), null);
   }
 
-  /**
-   * Verifies one piece.
-   *
-   * @param isTrusted whether its signer is trusted; if not, the signature of its gaps proves
-   *     nothing
-   */
+  /** Verifies one piece. Unless its signer is trusted, the signature of its gaps proves nothing. */
   private Optional<Verified> verify(
       Piece piece,
       List<VerifierKey> keys,

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts stored events to the form from which the swarm's state is computed. Thread-safe.
  *
- * <p>Retention removes the content of old events, up to an index called the horizon, and first
+ * <p>Retention erases the content of old events, up to an index called the horizon, and first
  * records the state that they contributed. This reader attaches that state to the event at the
  * horizon, so that the computed state is exact from there on. Likewise, it replaces the marker for
- * archived events with a placeholder that carries the state after them.
+ * archived events ({@link LogStart}) with a placeholder that carries the state after them.
  */
 public final class HistoryReader {
   private static final String RETENTION_ENTITY =
@@ -35,7 +35,7 @@ public final class HistoryReader {
     this(log::readEntity);
   }
 
-  /** Reads without a log. {@code entities} returns a retention entity's events, in order. */
+  /** Reads without a log. The function returns a retention entity's events, oldest first. */
   public HistoryReader(Function<String, List<StoredEvent>> entities) {
     this.entities = entities;
   }
@@ -43,8 +43,7 @@ public final class HistoryReader {
   /**
    * Converts a batch of events.
    *
-   * @throws JournalUnavailableException if the retention's record of the horizon cannot be read
-   *     yet; a retry may succeed
+   * @throws JournalUnavailableException if the horizon's record is not yet readable; try again
    */
   public List<LoggedEvent> read(List<StoredEvent> events) {
     if (events.size() >= PARALLEL_THRESHOLD) {
@@ -59,7 +58,7 @@ public final class HistoryReader {
                 .placeholder());
         continue;
       }
-      if (event.place() != EventPlace.LIVE) {
+      if (event.place() != EventPlace.LIVE) { // left over from the archived part of the log
         converted.add(LoggedEvents.of(event));
         continue;
       }

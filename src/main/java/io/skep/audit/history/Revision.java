@@ -17,11 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1; retention leaves gaps among old scheduled runs and automatic scalings
  * @param index the log index of the event that created the revision
  * @param meta the metadata of that event
- * @param restoredRevision the earlier revision that a rollback restored; null if this is not a
- *     rollback
+ * @param restoredRevision the earlier revision that a rollback restored; otherwise null
  * @param automatic the kind of automatic update; null for a user's change
  * @param changesApplication false for job runs, scalings and the like, which a rollback skips
- * @param registryAuth the registry credentials for its image
+ * @param registryAuth the encrypted registry credentials for its image
  * @param outcome the status of its rollout; null if no rollout was needed
  * @param rolloutUntil the last revision that its rollout spans. A canary rollout continues through
  *     later revisions that only scale the service

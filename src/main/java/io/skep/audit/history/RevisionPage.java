@@ -21,11 +21,6 @@ public record RevisionPage(Stream<Line> lines, OptionalLong next) {
    */
   public record Line(Revision revision, @Nullable Revision before, @Nullable Series series) {}
 
-  /**
-   * The start of a series.
-   *
-   * @param first the number of its first revision, which retention may have removed
-   * @param startedAt when that revision was created; null if no longer known
-   */
+  /** A series' first revision, which retention may have removed, and its time; null if unknown. */
   public record Series(long first, @Nullable Instant startedAt) {}
 }

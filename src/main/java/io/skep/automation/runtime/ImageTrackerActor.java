@@ -15,12 +15,7 @@ import org.apache.pekko.actor.typed.Behavior;
 public final class ImageTrackerActor {
   private ImageTrackerActor() {}
 
-  /**
-   * Returns the behavior, which takes no messages from other actors.
-   *
-   * @param secrets decrypts the registry credentials of services
-   * @param problemListener receives all unresolved problems whenever they change; must not block
-   */
+  /** The listener gets all unresolved problems whenever they change, and must not block. */
   public static Behavior<LoopActor.Message> create(
       LiveView view,
       Commands commands,

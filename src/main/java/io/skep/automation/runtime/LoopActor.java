@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor that drives a {@link ControlLoop}: it feeds the loop ticks and responses, and executes
- * the loop's steps. Each request runs on its own virtual thread, so that a slow one delays no
- * other; these threads are interrupted when the actor stops.
+ * An actor that drives a {@link ControlLoop}: it feeds the loop ticks and the responses ({@code A})
+ * to its requests ({@code Q}), and executes the loop's steps. Each request runs on its own virtual
+ * thread, so that a slow one delays no other; these threads are interrupted when the actor stops.
  */
 public final class LoopActor<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LoopActor.class);
@@ -114,7 +114,7 @@ public final class LoopActor<Q, A> {
     return Behaviors.same();
   }
 
-  /** Runs on the thread that feeds the view. */
+  /** Runs on the thread that applies events to the view, the swarm's in-memory state. */
   private void onViewChanged(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       if (event.kind() == EntityKind.SERVICE

@@ -65,7 +65,7 @@ public final class AtCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the archive file (piece) that covers the given event index or time. */
+  /** Returns the piece (one file of the archive) that covers the given event index or time. */
   private Piece pieceContaining(Archive archive, String moment) {
     List<Piece> pieces = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
     Piece piece =

@@ -15,11 +15,7 @@ import java.util.ServiceLoader;
  * which the client-only package does not include.
  */
 public interface ArchiveServer extends AutoCloseable {
-  /**
-   * The socket that serves a past state.
-   *
-   * @param index the last event included in that state
-   */
+  /** The socket that serves the state after the event with this index. */
   record Served(Path socket, long index) {
     /** Returns the endpoint for clients, without the user's TLS settings and token. */
     public Endpoint endpoint() {

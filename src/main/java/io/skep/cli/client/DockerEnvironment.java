@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The environment with which a child process, such as {@code docker}, reaches the same daemon. */
+/** The environment with which a child process, such as {@code docker}, reaches the same API. */
 public final class DockerEnvironment implements AutoCloseable {
   private final Map<String, String> variables;
   private final Path tempDirectory;

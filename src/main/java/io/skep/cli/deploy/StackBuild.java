@@ -39,7 +39,7 @@ final class StackBuild implements AutoCloseable {
   private final Consumer<String> warn;
   private final String buildId = BuildTag.newId(Instant.now(), new SecureRandom());
 
-  /** By image, the names that its build gets in the end: the image's own, then extra tags. */
+  /** The final names of each image's build: the image's own, then its extra tags. */
   private final Map<String, List<String>> names = new TreeMap<>();
 
   /** Images whose regular name was set early, for managers that do not support build tags. */
@@ -51,7 +51,7 @@ final class StackBuild implements AutoCloseable {
     this.warn = warn;
   }
 
-  /** Builds the images, and adds the node and the build ID to the deployment's image hints. */
+  /** Builds the images, and adds the node and build ID to {@code hints}, for the deploy request. */
   void run(ImageBuilder builder, ObjectNode hints) {
     boolean supportsBuildTags;
     try (ApiClient client = api.connect()) {
@@ -193,7 +193,7 @@ final class StackBuild implements AutoCloseable {
   /** Whether all managers support build tags, since any may lead. Throws for one before 0.4.0. */
   private boolean supportsBuildTags(ApiClient client) {
     JsonNode upgrade = client.get("/skep/v1/upgrade");
-    if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) {
+    if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) { // its newest storage format
       throw new CommandFailed(
           "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
     }

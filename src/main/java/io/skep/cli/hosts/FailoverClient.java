@@ -17,6 +17,7 @@ import java.util.function.Function;
 /** A client for the swarm's API that fails over between hosts until a manager responds. */
 final class FailoverClient {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(3);
+  // Status 0 means that there was no response.
   private static final Set<Integer> TRANSIENT_STATUSES = Set.of(0, 429, 500, 502, 503, 504);
 
   private final List<RemoteHost> hosts;
@@ -25,13 +26,13 @@ final class FailoverClient {
     this.hosts = new ArrayList<>(hosts);
   }
 
-  /** Returns the host that responded last. */
   RemoteHost current() {
     return hosts.getFirst();
   }
 
   /** Runs idempotent requests, and retries until a manager responds, as after an election. */
   <T> T call(Function<ApiClient, T> requests) {
+    // Polls until the lambda returns an empty string; any other string describes the problem.
     List<T> result = new ArrayList<>();
     Waiting.require(
         RESPONSE_TIMEOUT,

@@ -35,7 +35,7 @@ final class MigratePlanCommand implements Callable<Integer> {
   }
 
   private void plan(MigratingHost host) throws IOException {
-    Optional<HostRecord> previousRecord = host.files().read();
+    Optional<HostRecord> previousRecord = host.files().read(); // its migration progress
     if (previousRecord.filter(it -> it.stage() != Stage.PLANNED).isPresent()) {
       throw new CommandFailed(
           "a migration is under way on this host; go on with it, or run 'skep migrate back'");

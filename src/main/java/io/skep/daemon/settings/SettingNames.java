@@ -24,8 +24,8 @@ public final class SettingNames {
   private SettingNames() {}
 
   /**
-   * Checks the keys. An unknown key outside {@code skep} is only a finding, because it may belong
-   * to a library or be a variable of the file.
+   * Reports unknown keys. One outside {@code skep} does not throw, because it may belong to a
+   * library or be a variable of the file.
    *
    * @param userConfig the user's file, unresolved
    * @param known all defaults, including those of libraries

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects containers to this daemon's sockets. After a daemon restart, a bind mount still refers
+ * Reconnects containers to the Skep daemon's sockets. After its restart, a bind mount still refers
  * to the old socket file, on which no process can listen again. After a reboot, the file is missing
- * until the daemon runs, so the engine fails to start the containers that mount it.
+ * until Skep runs, so the Docker Engine fails to start the containers that mount it.
  *
  * @param engineSocket null if the engine is reached by TCP
  */
@@ -47,7 +47,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
         .toList();
   }
 
-  /** Also follows a symlinked directory, through which a reused container mounts its socket. */
+  /** Also follows a symlinked directory: a container reused by a later task mounts through one. */
   private static boolean leadsTo(String source, Path socket) {
     Path socketDir = socket.getParent();
     Path sourceDir =

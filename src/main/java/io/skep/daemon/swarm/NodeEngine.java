@@ -47,7 +47,7 @@ final class NodeEngine implements Engine {
   private final SwarmState state;
   private final ContainerNetworks networks;
   private final NodeImages images;
-  private final NodeLogins logins;
+  private final NodeLogins logins; // chooses the credentials for a registry
   private volatile @Nullable EngineWatcher watcher;
   private volatile @Nullable List<Path> directories;
 
@@ -135,12 +135,12 @@ final class NodeEngine implements Engine {
 
   @Override
   public Confinement confinement() {
-    return engine.confinement();
+    return engine.confinement(); // user namespace and SELinux settings
   }
 
   @Override
   public Inventory inventory(InventoryQuery query, NodeId node) {
-    return engine.inventory(query, node);
+    return engine.inventory(query, node); // which of the queried objects exist here
   }
 
   @Override
@@ -150,7 +150,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public Optional<String> reuse(String previous, String name) {
-    return engine.reuse(previous, name);
+    return engine.reuse(previous, name); // puts a stopped container in a new one's place
   }
 
   @Override
@@ -185,7 +185,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public Optional<ImageExchange> imageExchange() {
-    return engine.imageExchange();
+    return engine.imageExchange(); // for copying images between nodes
   }
 
   @Override

@@ -61,7 +61,6 @@ final class SwarmJoiner {
     this.operations = operations;
   }
 
-  /** The status of the join in progress; null if there is none. */
   @Nullable LocalNodeStatus localStatus() {
     PendingJoin joining = pending;
     return joining == null ? null : joining.localStatus();

@@ -26,7 +26,6 @@ public final class ManagerProblems {
 
   private ManagerProblems() {}
 
-  /** Reports writes that neither succeed nor fail, given how long the oldest has waited. */
   public static Optional<String> ofWrites(Duration oldestWriteAge) {
     return oldestWriteAge.compareTo(STUCK_WRITE_THRESHOLD) < 0
         ? Optional.empty()

@@ -25,7 +25,7 @@ import java.util.Set;
 
 /** Builds the answers of {@code skep why}: history, health and remedies. Reads from disk. */
 public record Diagnostician(WhyContext context) {
-  /** Diagnoses an object, given the visible, non-empty part of {@link CauseChain#chain}. */
+  /** Diagnoses an object, given the visible, non-empty part of its {@link CauseChain}. */
   public Diagnosis of(NamedObject object, List<LoggedEvent> chain) {
     String id = object.id();
     return switch (object.kind()) {
@@ -63,7 +63,7 @@ public record Diagnostician(WhyContext context) {
         List.of());
   }
 
-  /** Uses the slot's fault, because the current task of a crash loop has no error yet. */
+  /** Uses the health verdict of the slot, because a crash loop's current task has no error yet. */
   private Diagnosis ofTask(Diagnosis diagnosis, TaskId id, Task task) {
     ServiceRemedies remedies = new ServiceRemedies(context, task.serviceId());
     String reason = diagnosis.report().reason();
@@ -91,7 +91,7 @@ public record Diagnostician(WhyContext context) {
       return withDetails(causes, chain, Optional.empty());
     }
     HealthVerdict verdict = context.verdict(id);
-    // Keep the report's reason: it names a missing task, while these verdicts only count.
+    // These two verdicts only count tasks, so keep the report's reason, which names a missing one.
     boolean onlyCounts = Set.of("running", "starting").contains(verdict.code());
     Diagnosis diagnosis =
         withDetails(

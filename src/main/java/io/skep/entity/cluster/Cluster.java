@@ -18,15 +18,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the cluster object.
+ * The state of the cluster object. {@link Sealed} values are encrypted.
  *
  * @param tlsInfo the root CA that nodes trust
  * @param caKey the key of the root CA; null if only an external CA has it
  * @param rotation the next root CA; null if no rotation is in progress
  * @param passes the join tokens with limited lifetime and uses, by id
- * @param format the newest event format that may be written, see {@link Release#format}
+ * @param format the newest storage format version that may be written, see {@link Release#format}
  * @param defaults the format of the release whose {@link io.skep.model.Default defaults} apply.
- *     Only the view's value is reliable, because it also depends on the releases of earlier leaders
+ *     Read it from the {@code SwarmView}, which also considers the releases of earlier leaders
  * @param branches the points at which the log may have diverged from other copies, oldest first
  * @param revision counts the changes of spec and tokens, from 1
  */

@@ -9,18 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An observation or a decision about node-local volumes. Each is the only event of its entity; the
- * view applies them to its {@link VolumeRecord}s.
+ * An observation or a decision about node-local volumes. Each is the only event of its entity, and
+ * updates the {@link VolumeRecord}s in the swarm's state. A slot is one replica of a service.
  */
 public sealed interface DataEvent {
-  /** Returns the names of the services that the event concerns. */
   List<String> services();
 
   /**
    * The volume that an event applies to.
    *
-   * @param version the version of the record on which the event was decided; the event is ignored
-   *     if the record has another version
+   * @param version the event is ignored unless the volume's record still has this version
    */
   record Target(String volume, DataHost host, List<String> services, long version) {
     public Target {
@@ -33,7 +31,6 @@ public sealed interface DataEvent {
     }
   }
 
-  /** An event of one volume. */
   sealed interface OfVolume extends DataEvent {
     Target target();
 
@@ -43,11 +40,7 @@ public sealed interface DataEvent {
     }
   }
 
-  /**
-   * The node reported that it has the volume.
-   *
-   * @param replaced whether it is a different volume from the recorded one, as after a restore
-   */
+  /** The node has the volume; {@code replaced} if not the recorded one, as after a restore. */
   record VolumeSeen(Target target, String id, CopyState state, boolean replaced)
       implements OfVolume {}
 
@@ -57,11 +50,11 @@ public sealed interface DataEvent {
   /**
    * Tasks may start with an empty volume in place of a lost one.
    *
-   * @param asked true if an operator decided this, false if the services' policy did
+   * @param asked true if an operator decided this, false if the services' data policy label did
    */
   record VolumeGivenUp(Target target, boolean asked) implements OfVolume {}
 
-  /** The volume is gone, and no service needs it. */
+  /** The volume is gone, and no service needs it, so its record is deleted. */
   record VolumeDropped(Target target) implements OfVolume {}
 
   /** These containers run the same program on the volume concurrently; empty once that ends. */
@@ -82,7 +75,7 @@ public sealed interface DataEvent {
   /**
    * Slots switch back to older copies of their volumes on a host.
    *
-   * @param replaced by volume name, the new name of the volume that the host had under that name
+   * @param replaced the host's volumes that were renamed to make way: old name to new name
    */
   record SlotsReturned(DataHost host, List<Returned> volumes, Map<String, String> replaced)
       implements DataEvent {
@@ -97,12 +90,7 @@ public sealed interface DataEvent {
     }
   }
 
-  /**
-   * A volume that a slot switches back to.
-   *
-   * @param copy the name under which the old copy was stored; the volume's name if it was not
-   *     renamed
-   */
+  /** A volume that a slot switches back to; {@code copy} is the old copy's stored name. */
   record Returned(SlotUse user, String volume, String copy) {}
 
   /** An operator accepted that a service has lost data, or left data behind on another node. */

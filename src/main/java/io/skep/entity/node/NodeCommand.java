@@ -28,11 +28,7 @@ public sealed interface NodeCommand {
   /** Sets the status of the node in the Raft group; null for a worker. */
   record SetManagerStatus(@Nullable ManagerStatus managerStatus) implements NodeCommand {}
 
-  /**
-   * Replaces the spec.
-   *
-   * @param expectedRevision the {@link Node#revision} that the client has seen
-   */
+  /** Replaces the spec, if the node still has the {@link Node#revision} that the client saw. */
   record UpdateNode(NodeSpec spec, long expectedRevision) implements NodeCommand {}
 
   /** Records that the node has repaired network settings that were changed outside Skep. */

@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param previousSpec the rollback target; never marked as stopped, so that a rollback stops
  *     nothing
- * @param revision counts the changes of its spec, from 1; tasks contain the revision that they were
- *     created for
+ * @param revision counts the changes of its spec, from 1; each task records the one it is for
  * @param updatedAt when its revision or its update status last changed
- * @param registryAuth the registry credentials for its image, null if none are needed
- * @param previousRegistryAuth the registry credentials of the previous spec
+ * @param registryAuth the encrypted registry credentials for its image, null if none are needed
  * @param automation the state of its schedule, autoscaling and image tracking
  * @param canaries the canary phase of the current update; null if it has none
  */
@@ -65,7 +63,6 @@ public record Service(
         null);
   }
 
-  /** Returns the canaries unless they have been promoted. */
   public Optional<CanaryPhase> waitingCanaries() {
     return Optional.ofNullable(canaries).filter(phase -> phase.promotedAt() == null);
   }
@@ -103,7 +100,7 @@ public record Service(
     return automation.schedule(spec);
   }
 
-  /** Returns a copy that interprets this schedule as Skep 0.2.0 did, which stored it. */
+  /** Returns a copy that reads this schedule by the cron rules of Skep 0.2.0, which stored it. */
   public Service withOlderSchedule(Schedule schedule) {
     return new Service(
         spec,
@@ -119,7 +116,6 @@ public record Service(
         canaries);
   }
 
-  /** The name; empty if the spec has none. */
   public String name() {
     String name = spec.name();
     return name == null ? "" : name;

@@ -2,7 +2,7 @@ package io.skep.entity.subscription;
 
 import io.skep.model.Rejection;
 
-/** The subscription's webhook requests cannot be signed, because the secret's key is gone. */
+/** A webhook's requests cannot be signed, because the key that encrypted its secret is gone. */
 public record SecretLost(String name) implements Rejection {
   @Override
   public Code code() {

@@ -25,11 +25,7 @@ public record Attachment(
     List<Grant> grants,
     boolean presumed) {
 
-  /**
-   * A node, with the details that are still needed after its removal.
-   *
-   * @param driverId the driver's id for the node
-   */
+  /** A node, with what is still needed after its removal. {@code driverId} is its CSI node ID. */
   public record Host(NodeId node, String hostname, String driverId) {
     /** Whether both are the same machine, which gets a new node id each time it joins a swarm. */
     public boolean sameMachine(Host other) {
@@ -72,7 +68,6 @@ public record Attachment(
     return phase != Phase.LEFT_OVER;
   }
 
-  /** Whether the task may use the volume. */
   public boolean hasGrantFor(TaskId task) {
     return grants.stream().anyMatch(grant -> grant.task().equals(task));
   }

@@ -17,9 +17,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a cluster (CSI) volume, and the only enforcer of its access mode. No node attaches
- * or mounts the volume without a grant, a task's right to use it, and a grant ends only when its
- * task can no longer write. An epoch identifies one attachment to a node.
+ * Turns the commands to a cluster (CSI) volume into events, and alone enforces its access mode. No
+ * node attaches or mounts the volume without a grant, a task's right to use it, and a grant ends
+ * only when its task can no longer write. An epoch identifies one attachment to a node.
+ *
+ * <p>A volume is "vacated" when no task on a node needs it, "returned" when only some tasks there
+ * are done with it, and "released" when taken without a confirmed unmount (fencing). It is
+ * "forgotten" when removed by force while attached, "suspended" after a restore of the swarm, and
+ * "doubted" when lost events may have attached it to further nodes, the suspects.
  */
 public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeEvent, Volume> {
 
@@ -68,8 +73,8 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     if (force && !state.attachments().isEmpty()) {
       return acceptIf(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
     }
-    if (force || state.info() == null) {
-      return Decision.accept(new VolumeEvent.VolumeRemoved(false));
+    if (force || state.info() == null) { // null: the driver has not created it
+      return Decision.accept(new VolumeEvent.VolumeRemoved(false)); // false: data not deleted
     }
     if (state.suspended()) {
       return Decision.refuse(new VolumeRejection.Suspended(state.name()));

@@ -7,8 +7,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param order the position among all operations submitted by this process; a retry keeps it
  * @param term the latest Raft term that this process had led at submission; 0 for none
- * @param submittedAtNanos the time of submission, by {@link System#nanoTime}
- * @param bytes the encoded operation
+ * @param submittedAtNanos by {@link System#nanoTime}
  * @param done completes with the result, or fails when it is known that there will be none
  */
 record PendingWrite(

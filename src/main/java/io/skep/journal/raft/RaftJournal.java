@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public final class RaftJournal implements SwarmJournal {
 
-  /** The limit per operation, because each digest takes about 36 bytes of a Raft entry. */
+  /** The limit per operation, as the digest of each erased event takes about 36 bytes in Raft. */
   private static final int MAX_DIGESTS_PER_OPERATION = 5_000;
 
   private final EventStore store;
@@ -77,7 +77,7 @@ public final class RaftJournal implements SwarmJournal {
    */
   public static RaftJournal open(RaftJournalConfig config, PayloadCodec codec) throws IOException {
     Files.createDirectories(config.dir());
-    boolean isNew = !Files.exists(config.storeDir().resolve("CURRENT"));
+    boolean isNew = !Files.exists(config.storeDir().resolve("CURRENT")); // RocksDB's file
     var cipher = new AesGcmCipher(key(config, isNew));
     var disk = new DiskSpace(config.dir(), config.limits().minFreeBytes());
     var reserve =

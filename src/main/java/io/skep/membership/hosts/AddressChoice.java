@@ -51,7 +51,7 @@ public record AddressChoice(
   }
 
   private static List<IpAddress> reachedAddresses(HostFacts host) {
-    return host.all(HostFacts.REACHED_AT).stream().map(IpAddress::new).toList();
+    return host.all(HostFacts.REACHED_AT).stream().map(IpAddress::new).toList(); // by a probe
   }
 
   /** Prefers IPv4, because an SSH connection over IPv6 does not show that other hosts have IPv6. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Detects standalone containers that mount the engine's own socket instead of Skep's. They see an
- * engine that is not in a swarm, and most programs then silently behave differently.
+ * Detects standalone containers that mount the Docker Engine's own socket instead of Skep's. They
+ * see an engine that is not in a swarm, and most programs then silently behave differently.
  */
 public final class EngineSocketMounts {
   private static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
@@ -23,7 +23,7 @@ public final class EngineSocketMounts {
    * Whether a container mounts the engine's socket without having opted in by label. Tasks do not
    * count, because their service decides which socket they get.
    *
-   * @param sources the sources of the container's mounts, as the engine itself lists them
+   * @param sources as the engine itself lists them
    */
   public static boolean mountsEngineSocket(
       Map<String, String> labels, Collection<String> sources, Collection<String> enginePaths) {

@@ -39,12 +39,10 @@ public final class AnonymousVolumes {
 
   private AnonymousVolumes() {}
 
-  /** Whether a service with these labels keeps its anonymous volumes. */
   public static boolean areKept(@Nullable Map<String, String> labels) {
     return labels != null && (KEEP.equals(labels.get(LABEL)) || !adopted(labels).isEmpty());
   }
 
-  /** Returns the volumes that the label lists for adoption. */
   public static List<Adopted> adopted(@Nullable Map<String, String> labels) {
     return ENTRY
         .matcher(labels == null ? "" : labels.getOrDefault(LABEL, ""))
@@ -77,9 +75,7 @@ public final class AnonymousVolumes {
     return String.valueOf(path).replaceAll("/(\\.?/)+", "/").replaceFirst("(?<=.)/\\.?$", "");
   }
 
-  /**
-   * Whether the volume is anonymous, or has a name that {@link #volumeName} gives for this service.
-   */
+  /** Whether the volume is anonymous, or named by {@link #volumeName} for this service. */
   public static boolean isAnonymousVolume(String volume, String service) {
     return volume.matches("[0-9a-f]{64}|" + Pattern.quote(service) + "\\.\\d+\\..*-[0-9a-f]{16}");
   }

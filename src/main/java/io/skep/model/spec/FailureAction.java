@@ -4,11 +4,8 @@ import io.skep.model.json.ApiString;
 
 /** What an update does when too many of its tasks fail. */
 public enum FailureAction implements ApiString {
-  /** Stop the update where it is. */
   PAUSE("pause"),
-  /** Ignore the failures. */
   CONTINUE("continue"),
-  /** Return to the previous spec. */
   ROLLBACK("rollback");
 
   private final String text;

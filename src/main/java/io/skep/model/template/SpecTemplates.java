@@ -23,11 +23,7 @@ public final class SpecTemplates {
     this.dot = context.dot();
   }
 
-  /**
-   * Returns the spec with environment, mounts and hostname expanded.
-   *
-   * @throws TemplateException with Swarm's message, which names the field
-   */
+  /** Expands environment, mounts and hostname; a failure throws with Swarm's message. */
   public static ContainerSpec expand(ContainerSpec spec, TaskContext context) {
     SpecTemplates templates = new SpecTemplates(context);
     return spec.withExpandedTemplates(

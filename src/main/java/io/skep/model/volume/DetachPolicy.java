@@ -48,7 +48,6 @@ public final class DetachPolicy {
         : Optional.empty();
   }
 
-  /** Whether the volume's label forbids automatic detaching. */
   public static boolean isNever(VolumeSpec spec) {
     return "never".equals(spec.labels().get(LABEL));
   }

@@ -33,9 +33,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the restore of a slot's volumes from a backup. A one-off task of the backup job fills new
- * volumes under other names, and the slot switches to them only after that task has completed. So
- * the slot never starts on an empty or half-filled volume, even if the restore is interrupted.
+ * Plans the restore of the volumes of a slot (one replica of a service) from a backup. A one-off
+ * task of the backup job fills new volumes under other names, and the slot switches to them only
+ * after that task has completed. So the slot never starts on an empty or half-filled volume, even
+ * if the restore is interrupted.
  */
 public record BackupRestore(LocalData data, Service service) {
   public sealed interface Outcome {}
@@ -51,6 +52,7 @@ public record BackupRestore(LocalData data, Service service) {
    *     loses the writes since the backup
    * @param lastBackup when the last backup of these data began; null if none is recorded
    * @param environment the variables for the restore command; see {@link BackupLabels#DATA_SINCE}
+   * @param effects sentences that tell the operator what will happen
    */
   public record Plan(
       String slot,

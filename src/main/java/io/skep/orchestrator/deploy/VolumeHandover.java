@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * read-only mounts, and the volumes that a group mount selects.
  */
 public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep taker) {
-  /** Returns the volumes that are handed over. */
   public List<VolumeId> volumes() {
     Volumes all = view.shared().volumes();
     return mounts(giver.from())

@@ -15,13 +15,10 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * This node's WireGuard key pair. The private key exists only in the kernel and in this process. It
- * lives as long as the device, so that connections survive a restart of the daemon. WireGuard
- * itself rotates session keys every two minutes.
- *
- * @param privateKey in base64; empty if this node cannot encrypt
- * @param publicKey in base64; empty if this node cannot encrypt
- * @param unavailableReason why the node cannot encrypt; empty if it can
+ * This node's WireGuard key pair, in base64. The private key exists only in the kernel and in this
+ * process. It lives as long as the device, so that connections survive a restart of the daemon.
+ * WireGuard itself rotates session keys every two minutes. If the node cannot encrypt, both keys
+ * are empty and {@code unavailableReason} says why; otherwise that is empty.
  */
 public record TunnelKeys(String privateKey, String publicKey, String unavailableReason) {
   private static final String NO_DEVICE =

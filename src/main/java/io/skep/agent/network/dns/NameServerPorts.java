@@ -44,11 +44,7 @@ final class NameServerPorts implements Closeable {
     this.handler = handler;
   }
 
-  /**
-   * Binds port 53 at an address, and starts to serve.
-   *
-   * @throws IOException if another program has the port, or the host does not have the address
-   */
+  /** Binds port 53 and serves. Throws if the port is taken or the host lacks the address. */
   static NameServerPorts open(String address, Executor threads, QueryHandler handler)
       throws IOException {
     InetSocketAddress socketAddress = new InetSocketAddress(address, PORT);

@@ -36,12 +36,7 @@ public final class NameTable {
     this.localNetworks = Set.copyOf(networks);
   }
 
-  /**
-   * Looks up a name, which may be qualified with a network, as in {@code db.back}.
-   *
-   * @param name without a trailing dot
-   * @return the best match first; empty if no network has the name
-   */
+  /** Looks up a name without trailing dot, such as {@code db} or {@code db.NETWORK}; best first. */
   public List<Match> find(Collection<String> networks, String name) {
     String key = name.toLowerCase(Locale.ROOT);
     return Stream.concat(
@@ -58,7 +53,6 @@ public final class NameTable {
         .findFirst();
   }
 
-  /** Whether this node has any of these networks. */
   boolean hasAny(Collection<String> networks) {
     return networks.stream().anyMatch(localNetworks::contains);
   }

@@ -76,13 +76,11 @@ final class LeaderWarmup implements AutoCloseable {
   }
 
   /**
-   * Runs the warm-up, which takes a few seconds, and cleans up.
+   * Runs the warm-up, which takes a few seconds, in a directory that it creates and deletes.
    *
-   * @param directory is created and deleted
    * @param engineProxy is not used for any request
    * @param writes how many services to create and remove
    * @return how many were created
-   * @throws IOException if the directory cannot be written
    */
   static int run(
       Path directory, Settings settings, SecretBox secretBox, EngineProxy engineProxy, int writes)
@@ -118,7 +116,7 @@ final class LeaderWarmup implements AutoCloseable {
     }
   }
 
-  /** Waits for the tasks' removal, because stopping the leader mid-plan would log warnings. */
+  /** Waits for the tasks' removal, because a leader that is stopped before then logs warnings. */
   private static void awaitNoTasks(ManagerSystem system) throws InterruptedException {
     long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
     do {
@@ -126,7 +124,7 @@ final class LeaderWarmup implements AutoCloseable {
     } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
-  /** The leader's dependencies, with no agents to notify. */
+  /** The dependencies of a leader that runs only the orchestration loops, and has no agents. */
   private static TermActors.Dependencies dependencies(
       Settings settings, SwarmJournal journal, SecretBox secretBox, IdSource ids) {
     NodeMonitoring monitoring =

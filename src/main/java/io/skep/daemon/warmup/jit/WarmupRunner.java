@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link LeaderWarmup} once if this node is a follower. A leader does not need it. */
+/** Runs the {@link LeaderWarmup} of the JIT compiler once on a follower. A leader needs none. */
 public final class WarmupRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmupRunner.class);
 

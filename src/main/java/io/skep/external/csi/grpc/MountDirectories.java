@@ -28,7 +28,7 @@ record MountDirectories(DriverPaths location, VolumeId volume, boolean separateR
     return volume.value() + (separateReadOnly ? "-ro" : "");
   }
 
-  /** Creates the directories that CSI requires of its caller; returns the future mount. */
+  /** Creates the directories that CSI requires; returns the mount that the driver will make. */
   VolumeDriver.Mounted prepare(boolean needsStaging) {
     if (location.usesHostPaths()) {
       createDirectory(location.publishDir());

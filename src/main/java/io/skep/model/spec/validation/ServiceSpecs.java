@@ -48,9 +48,8 @@ public final class ServiceSpecs {
   }
 
   /**
-   * Returns the first error in a {@link #normalize} spec that replaces {@code before} (null for a
-   * new service). An unchanged schedule is not checked again, as an earlier release may have
-   * accepted it.
+   * Returns the first error in a normalized spec that replaces {@code before} (null if new). An
+   * unchanged schedule is not checked again, as an earlier release may have accepted it.
    */
   public static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
     boolean sameSchedule = before != null && Schedule.isSame(before, spec);
