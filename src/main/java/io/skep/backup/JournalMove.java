@@ -42,13 +42,12 @@ public final class JournalMove {
   }
 
   /**
-   * Copies all events and switches the swarm to the new journal.
+   * Copies all events and switches the swarm to the new journal. {@code config} is the complete
+   * configuration, and {@code unlockKey} prompts for the key if the swarm is locked.
    *
-   * @param config the complete configuration, including the Cassandra settings
-   * @param unlockKey prompts for the key if the swarm is locked
    * @throws StartupException if the daemon is running, the swarm has other managers, or it does not
    *     use the journal {@code from}
-   * @throws io.skep.journal.copy.CopyFailedException if the target is not empty or an event differs
+   * @throws CopyFailedException if the target is not empty or an event differs
    */
   public static Copied move(
       Path dataDir,
@@ -108,7 +107,7 @@ public final class JournalMove {
     // This step switches the swarm to Cassandra. An interruption after it is harmless, because the
     // old Raft journal can still serve for leader election.
     JournalLocation.record(swarm.folder(), JournalLocation.configured(cassandra));
-    Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY));
+    Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY)); // spare disk space
     Directories.move(journal, journal.resolveSibling("journal.until-" + copied.events()));
     return copied;
   }

@@ -64,7 +64,6 @@ final class CredentialState {
     throw new IllegalStateException("PKIX in this JDK does not support X.509");
   }
 
-  /** The TLS data that the node reports to the managers. */
   TlsInfo tlsInfo() {
     try {
       return new TlsInfo(

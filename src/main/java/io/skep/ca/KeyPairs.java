@@ -18,10 +18,7 @@ final class KeyPairs {
 
   private KeyPairs() {}
 
-  /**
-   * Throws {@link PkiException} if the keys do not match. Signs with one and verifies with the
-   * other.
-   */
+  /** Signs with one key and verifies with the other; throws {@link PkiException} on a mismatch. */
   static void requireMatch(PublicKey publicKey, PrivateKey key) {
     MessageDigest digest = Sha256.newDigest();
     digest.update(publicKey.getEncoded());

@@ -185,7 +185,7 @@ final class CommandList {
     return new Group(title, List.of(entries));
   }
 
-  /** Adds placeholders for the commands that the parser lacks, so that completion has them. */
+  /** Adds placeholders for the commands that picocli lacks, so that shell completion has them. */
   static void addMissing(CommandLine skep) {
     for (Entry entry : ALL) {
       if (!skep.getSubcommands().containsKey(entry.name())) {

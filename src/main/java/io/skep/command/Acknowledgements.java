@@ -12,22 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Batches the acknowledgements of event subscribers, so that the log gets far fewer events for them
- * than the subscribers receive. Thread-safe.
+ * Batches the acknowledgements of event subscribers, so that few of them become events in the log.
+ * Thread-safe.
  *
  * <p>An acknowledgement is answered immediately. The highest acknowledged index is written when a
- * limit is reached. If the leader fails first, the subscriber gets the events since the last write
- * again.
+ * limit is reached. If the leader fails first, the events since the last write are delivered again.
  */
 final class Acknowledgements {
-  /**
-   * When a batch is written.
-   *
-   * @param minInterval the minimum time between two writes for the same subscription
-   * @param maxCount the number of acknowledgements that triggers a write
-   * @param maxIndexSpan the span of acknowledged log indexes that triggers a write
-   * @param maxAge the maximum time that an acknowledgement stays unwritten
-   */
+  /** A batch is written once it reaches one of the maxima, at most once per {@code minInterval}. */
   record Limits(Duration minInterval, int maxCount, long maxIndexSpan, Duration maxAge) {
     static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), 32, 1_000, Duration.ofHours(1));
   }
@@ -35,7 +27,7 @@ final class Acknowledgements {
   /** Stores an acknowledgement in the log. */
   interface Write extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
-  /** The acknowledgements since the last write: first and highest index, and their number. */
+  /** The unwritten acknowledgements: first and highest log index, number, and starting time. */
   private record Batch(long first, long highest, int count, long sinceNanos, Write write) {
     Batch add(long index, Write latest) {
       return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latest);
@@ -59,7 +51,7 @@ final class Acknowledgements {
     return latest == null ? 0 : latest.highest();
   }
 
-  /** Writes the acknowledgement now or later. */
+  /** Writes the acknowledgement now if it sets {@code atOnce}, otherwise later with a batch. */
   CompletableFuture<CommandResult> acknowledge(
       SubscriptionId id, Acknowledge acknowledge, Write write) {
     if (acknowledge.atOnce()) {
@@ -110,7 +102,7 @@ final class Acknowledgements {
         || System.nanoTime() - each.sinceNanos() >= limits.maxAge().toNanos();
   }
 
-  /** Writes the index, and drops it from the batch only afterwards, when the view has it. */
+  /** Writes the index, and drops it from the batch only once the swarm's state has it. */
   private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, Write write) {
     return write
         .apply(new Acknowledge(index, true))

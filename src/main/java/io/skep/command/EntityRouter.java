@@ -33,8 +33,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts an entity when a command for it arrives, forwards the command, and passivates the entity
- * when it is idle.
+ * Starts the actor of an entity (a service, task, node, ...) when a command for it arrives,
+ * forwards the command, and passivates the actor when it is idle.
  *
  * <p>An entity has at most one actor at a time: while one stops, commands for it wait here. Every
  * command is answered, even if its entity or the router stops.
@@ -99,15 +99,9 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   }
 
   /**
-   * Creates the router.
-   *
-   * @param idleTimeout how long an unused entity stays active; up to twice as long, and shorter if
-   *     more than 20,000 are idle
-   * @param maxPending how many commands may be pending for one entity; further ones fail as
-   *     unavailable
-   * @param pendingResults the pending results, which are completed when this router stops
-   * @param states supplies the initial states of entities
-   * @param creationFastPath is notified of which entities have an actor
+   * Creates the router. An unused entity stays active for up to twice the {@code idleTimeout}.
+   * Commands beyond {@code maxPending} for one entity fail as unavailable. The pending results are
+   * completed when the router stops, and the fast path is told which entities have an actor.
    */
   public static Behavior<Message> create(
       Duration idleTimeout,
@@ -234,7 +228,6 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     return this;
   }
 
-  /** The outcome of a command whose write has failed. */
   static CommandResult resultOfFailedWrite(@Nullable Throwable cause) {
     Throwable root = rootCause(cause);
     return root instanceof Rejection refusal

@@ -7,9 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds carrier threads while no virtual thread can run. A virtual thread that blocks while loading
- * a class pins its carrier. If all carriers are pinned waiting for another virtual thread, the JVM
- * is deadlocked.
+ * Adds carrier threads while no virtual thread can run. One that blocks while loading a class pins
+ * its carrier, and if all carriers are pinned waiting for another, the JVM is deadlocked.
  */
 final class CarrierWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(CarrierWatchdog.class);

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code skep journal}. */
+/** {@code skep journal}: maintains the store of the swarm's events, in Raft or in Cassandra. */
 @Command(
     name = "journal",
     mixinStandardHelpOptions = true,
@@ -95,7 +95,7 @@ final class JournalCommand {
                 Map.of("events", copied.events(), "root", copied.root().toString())));
       } else {
         out.printf(Locale.ROOT, "%,d events copied and compared%n", copied.events());
-        out.println("root  " + copied.root());
+        out.println("root  " + copied.root()); // of the events' Merkle tree
         out.println(
             "Set skep.journal = %s before you start the daemon."
                 .formatted(target.name().toLowerCase(Locale.ROOT)));

@@ -59,7 +59,6 @@ final class NodeMonitor {
 
   record SentCommand(NodeId node, NodeCommand command) {}
 
-  /** Creates the monitor; {@code onSent} receives each command with its pending result. */
   NodeMonitor(
       Commands commands,
       InstantSource clock,
@@ -112,10 +111,7 @@ final class NodeMonitor {
     stopping.remove(node);
   }
 
-  /**
-   * Handles a registration, which clears a pending stop or leave. A node that is still leaving
-   * reports that again after it has registered.
-   */
+  /** A registration clears a pending stop or leave; a node that still leaves reports it again. */
   void onRegistered(SwarmView view, NodeId node, NodeDescription description) {
     leaving.remove(node);
     stopping.remove(node);
@@ -127,10 +123,7 @@ final class NodeMonitor {
     send(node, Principal.node(node), cause, new DescribeNode(description));
   }
 
-  /**
-   * Handles a sign of life. The node becomes ready if it was not, unless it is flapping and must
-   * stay up for a while first.
-   */
+  /** Makes the node ready, unless it is flapping and must first stay up for a "hold" time. */
   void onSignOfLife(SwarmView view, NodeId node, String cause) {
     if (stopping.contains(node)) {
       return; // sent before the daemon began to stop, but received later
@@ -152,7 +145,6 @@ final class NodeMonitor {
     }
   }
 
-  /** Handles the conditions that a node reports with each heartbeat. */
   void onConditionsReported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     if (node == null || !view.allows(Feature.NODE_CONDITIONS)) {
@@ -168,7 +160,6 @@ final class NodeMonitor {
         .ifPresent(next -> send(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
   }
 
-  /** Handles a condition that the leader detects itself, such as a duplicate identity. */
   void onConditionObserved(NodeId id, NodeCondition condition) {
     debouncer.observe(id, condition, nanos.getAsLong());
   }
@@ -197,7 +188,7 @@ final class NodeMonitor {
     }
   }
 
-  /** Handles a daemon that stops and will return: its tasks keep running, but it gets no more. */
+  /** Handles a Skep daemon that stops and will return: its tasks keep running; it gets no more. */
   void onStopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
       failureDetector.recordStopping(node, nanos.getAsLong());
@@ -251,7 +242,7 @@ final class NodeMonitor {
             Principal.system("dispatcher"),
             "silence",
             down ? NodeState.DOWN : NodeState.UNKNOWN,
-            transition.stage() == FailureDetector.Stage.AWAY
+            transition.stage() == FailureDetector.Stage.AWAY // only the daemon is gone
                 ? transition.reason() + "; " + NodeStatus.TASKS_KEPT_SUFFIX
                 : transition.reason());
       }

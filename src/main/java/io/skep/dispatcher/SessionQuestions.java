@@ -14,10 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/**
- * Sends the leader's requests to agents: through their sessions, or directly to this node's own
- * agent. Thread-safe.
- */
+/** Sends the leader's requests ("questions") to the agents of all nodes. Thread-safe. */
 public final class SessionQuestions implements AgentQuestions {
   private final NodeId self;
   private final ActorRef<AgentMessage> localAgent;
@@ -41,7 +38,7 @@ public final class SessionQuestions implements AgentQuestions {
       NodeId node, AgentQuestion question, Duration timeout) {
     long id = lastId.incrementAndGet();
     CompletionStage<Answer> answer =
-        node.equals(self)
+        node.equals(self) // other agents are reached through their sessions
             ? AskPattern.ask(
                 localAgent,
                 (ActorRef<Answer> replyTo) -> new AgentMessage.Ask(id, question, replyTo),

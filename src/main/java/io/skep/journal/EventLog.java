@@ -29,10 +29,7 @@ public interface EventLog {
     return 0;
   }
 
-  /**
-   * The events up to {@link #lastArchivedIndex} that are still in the log, in order and read
-   * lazily.
-   */
+  /** The few events up to {@link #lastArchivedIndex} that stay in the log; ordered and lazy. */
   default Stream<StoredEvent> retainedEvents() {
     return Stream.empty();
   }
@@ -43,23 +40,17 @@ public interface EventLog {
   }
 
   /**
-   * Returns the events after an index, in index order. A reader that is behind {@link
-   * #lastArchivedIndex} gets the retained events, and then a {@link LogStart#placeholder} in a
-   * result of its own.
-   *
-   * @param afterIndex the last known index, 0 to start with the first event
-   * @param limit the maximum number of events, at least 1
-   * @return at most {@code limit} events; empty if there are no newer ones
+   * Returns up to {@code limit} (at least 1) events after an index, in order; 0 starts at the
+   * first. A reader that is behind {@link #lastArchivedIndex} gets the {@link #retainedEvents}, and
+   * then, in a result of its own, a {@link LogStart#placeholder} event that skips the archived
+   * ones.
    */
   List<StoredEvent> read(long afterIndex, int limit);
 
   /** The event with this index; empty if it was never written or was deleted. */
   Optional<StoredEvent> get(long index);
 
-  /**
-   * All events of one entity, oldest first; empty if it has none. For entities whose events may be
-   * many and large, use {@link #streamEntity}.
-   */
+  /** All events of one entity, oldest first. If they may be many, use {@link #streamEntity}. */
   List<StoredEvent> readEntity(String persistenceId);
 
   /** Like {@link #readEntity}, but reads a few MiB at a time, as the stream is consumed. */
@@ -80,13 +71,11 @@ public interface EventLog {
 
   /**
    * Subscribes to the log: first to the stored events after {@code afterIndex}, then to new ones,
-   * in index order and without duplicates.
+   * in index order and without duplicates. No batch is delivered after the subscription's close has
+   * returned, unless close was called by the listener itself.
    *
    * <p>The listener runs on a separate thread and never blocks the log; a slow listener gets older
    * events from the store. If a listener throws, the error is logged and its subscription ends.
-   *
-   * @return ends the subscription when closed; no batch is delivered after close has returned,
-   *     unless close was called by the listener itself
    */
   Subscription subscribe(long afterIndex, EventListener listener);
 

@@ -6,11 +6,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A subscription to the log with its own thread.
- *
- * <p>If the log is temporarily unavailable, the subscription retries; any other failure ends it.
- */
+/** Follows the event log on its own thread. Retries if it is unavailable; other failures end it. */
 public final class LogSubscription implements EventLog.Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(LogSubscription.class);
   private static final int BATCH_SIZE = 512;
@@ -23,11 +19,7 @@ public final class LogSubscription implements EventLog.Subscription {
   private long position;
   private volatile boolean closed;
 
-  /**
-   * Creates a subscription without starting it.
-   *
-   * @param onEnded called when the subscription has ended for any reason
-   */
+  /** {@code onEnded} is called when the subscription has ended for any reason. */
   public LogSubscription(
       EventLog log, long afterIndex, EventListener listener, Consumer<LogSubscription> onEnded) {
     this.log = log;

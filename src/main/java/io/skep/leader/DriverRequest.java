@@ -29,10 +29,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One call to the driver of a cluster volume, with the volume and its decrypted secrets, all read
- * from the same view. Mounts and unmounts run on a node; the other steps run on the leader.
- *
- * @param version the log index of the volume's last event in that view
+ * One call to the CSI driver of a cluster volume, with the volume and its decrypted secrets, all
+ * from one snapshot (view) of the swarm, in which {@code version} is the volume's last log index.
+ * Mounts and unmounts run on a node; the other steps run on the leader.
  */
 public record DriverRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
 
@@ -80,7 +79,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
         secretValues);
   }
 
-  /** Returns the mount or unmount request for the node. An unmount needs no secrets. */
+  /** Returns the node's mount or unmount request. A "grant" is a task's right to the volume. */
   public AgentQuestion nodeRequest() {
     List<TaskId> writers =
         attachment().grants().stream()
@@ -107,7 +106,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     return Optional.of(
         call.tasks().isEmpty()
             ? new VolumeEvent.VolumeUnmounted(node())
-            : new VolumeEvent.VolumeReturned(node(), call.tasks()));
+            : new VolumeEvent.VolumeReturned(node(), call.tasks())); // other tasks keep it mounted
   }
 
   /** Runs the call on the leader and returns the resulting event. Blocks up to the deadline. */
@@ -133,6 +132,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
           new VolumeEvent.VolumeAttached(
               node(), driver.attach(handle(secrets.values()), attachment().host().driverId()));
       case DETACH -> {
+        // FENCING: the node has not confirmed the unmount, so only a detach can cut it off.
         boolean detached = driver.detach(handle(secrets.values()), attachment().host().driverId());
         yield !detached && volume.detaches() && attachment().phase() == Attachment.Phase.FENCING
             ? call.failureEvent(
@@ -141,7 +141,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
       }
       case DELETE -> {
         driver.delete(handle(secrets.values()));
-        yield new VolumeEvent.VolumeRemoved(true);
+        yield new VolumeEvent.VolumeRemoved(true); // true: with its data
       }
       case MOUNT, UNMOUNT -> throw new IllegalStateException("not for the leader: " + call);
     };

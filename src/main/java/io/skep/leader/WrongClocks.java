@@ -19,17 +19,11 @@ public final class WrongClocks {
 
   private List<Frame.Clock> current = List.of();
 
-  /** Returns the skewed clocks found by the last call of {@link #update}. */
   public List<Frame.Clock> current() {
     return current;
   }
 
-  /**
-   * Updates the list and logs each clock that is newly skewed.
-   *
-   * @param offsets how far each skewed clock is ahead of the others
-   * @return whether the list has changed
-   */
+  /** Takes how far each skewed clock is ahead, and logs new ones. Returns whether any changed. */
   public boolean update(Map<NodeId, Duration> offsets, DisplayNames displayNames) {
     List<Frame.Clock> found =
         offsets.entrySet().stream()

@@ -85,7 +85,7 @@ final class NetworkCopies {
     return options;
   }
 
-  /** Whether the swarm will pick the subnet. Must run last, or it could take a later copy's. */
+  /** Whether the subnet is left to the swarm. Such a step runs last, or it may take another's. */
   static boolean needsAutomaticSubnet(ImportStep step) {
     return step.work() instanceof CreateNetwork(NetworkSpec spec)
         && spec.spansSwarm()

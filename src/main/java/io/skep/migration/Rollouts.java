@@ -24,7 +24,6 @@ public final class Rollouts {
     }
   }
 
-  /** Records a running task, as the API shows it. */
   public void add(JsonNode task) {
     String id = task.path("ServiceID").asText();
     JsonNode service = services.get(id);
@@ -32,7 +31,7 @@ public final class Rollouts {
       boolean isPrevious = hasSpec(task, service.path("PreviousSpec"));
       rollouts.merge(
           id,
-          isPrevious ? Rollout.PAUSED : Rollout.STUCK,
+          isPrevious ? Rollout.PAUSED : Rollout.STUCK, // STUCK: a rollback cannot help
           (one, other) -> one == other ? one : Rollout.STUCK);
     }
   }
@@ -66,7 +65,7 @@ public final class Rollouts {
     return OffsetDateTime.parse(text.asText()).toInstant();
   }
 
-  /** Returns the service with its rollout state filled in. */
+  /** Returns the service with the state of its update filled in; SETTLED if none is unfinished. */
   public Inventory.Service withRollout(Inventory.Service service) {
     return new Inventory.Service(
         service.id(),

@@ -34,7 +34,6 @@ public final class OneOff {
     return owner + NAME_SUFFIX;
   }
 
-  /** Whether a task with this service id is a one-off task. */
   public static boolean isOneOff(ServiceId taskServiceId) {
     return taskServiceId.value().contains(ID_INFIX);
   }

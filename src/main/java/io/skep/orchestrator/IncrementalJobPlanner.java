@@ -19,7 +19,9 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
   private final NavigableMap<Long, Set<TaskId>> openSlots = new TreeMap<>();
   private long completedSlots;
 
-  /** Must be created after a full plan has stopped the tasks of other iterations. */
+  /**
+   * Must be created after a full plan has stopped the tasks of the job's other runs (revisions).
+   */
   IncrementalJobPlanner(ServiceContext service, ReplicatedJob job) {
     this.job = job;
     this.iteration = service.service().revision();

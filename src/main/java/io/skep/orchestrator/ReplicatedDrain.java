@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 /**
  * Moves the tasks of a replicated service off draining nodes, using the order, parallelism and
  * delay of its update settings. One plan covers all draining nodes, so they share the parallelism.
- * A task whose local volumes are being switched to another node is replaced in the same way, but
+ * A task whose local volumes move to another node (a "data move") is replaced in the same way, but
  * immediately.
  *
- * <p>Stateless: a move in progress is a {@link Handover}, the pair of an old task and its
- * replacement. When a node's deadline passes, or it goes down, {@link RestartSupervisor} replaces
- * its remaining tasks.
+ * <p>Stateless: a {@link Handover}, the pair of an old task and its replacement, is a task move in
+ * progress. When a node's drain deadline passes, or it goes down, {@link RestartSupervisor}
+ * replaces its remaining tasks. A "cause" is the log index of the event that led to a command.
  */
 final class ReplicatedDrain {
   /** The minimum delay before a failed replacement is retried, because retries are unlimited. */
@@ -269,7 +269,7 @@ final class ReplicatedDrain {
     service.plan().setDesired(task, TaskState.SHUTDOWN, cause);
   }
 
-  /** Returns the index of the causing event: a data move, or else the node's last spec change. */
+  /** Returns the event of the task's data move, or else that of its node's last spec change. */
   private long cause(SlotTask task) {
     return service
         .dataMoveStopIndex(task)

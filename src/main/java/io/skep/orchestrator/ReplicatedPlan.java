@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Plans a replicated service, so that it has one slot with a running task for each replica. */
+/**
+ * Plans a replicated service, so that it has one numbered slot with a running task per replica.
+ * Canaries (an update's first tasks) and handovers (a drain's replacements) have their own plans.
+ */
 final class ReplicatedPlan {
   private final CanaryPlan canaries;
   private final ServiceContext service;
@@ -21,8 +24,7 @@ final class ReplicatedPlan {
   }
 
   /**
-   * Plans the service, and returns the slots for which later plans may be incremental. Returns none
-   * during a drain or a canary phase, whose plans need all slots.
+   * Returns the slots that later plans may update incrementally; none during drains or canaries.
    */
   List<SlotTasks> plan() {
     List<SlotTasks> occupied = new ArrayList<>();

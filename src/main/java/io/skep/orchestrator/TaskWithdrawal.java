@@ -52,8 +52,9 @@ final class TaskWithdrawal {
   }
 
   /**
-   * Returns a condition that most nodes share, if a healthy node exists and the task predates the
-   * node's last change. Otherwise a replacement that lands here again would be withdrawn forever.
+   * Returns a condition that does not block scheduling because most nodes share it, but only if a
+   * healthy node exists and the task predates the node's last change. Otherwise a replacement that
+   * lands here again would be withdrawn forever.
    */
   private Optional<NodeCondition> widespreadCondition(Versioned<Task> entry) {
     boolean usesNetworks = SickNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());
@@ -79,7 +80,7 @@ final class TaskWithdrawal {
       return TaskState.STARTING.isAfter(task.state());
     }
     if (task.status().awaitsDisk()) {
-      return true; // An agent starts no container before it has stored this state on disk.
+      return true; // An agent starts no container until it has stored this state on disk.
     }
 
     ContainerStatus container = task.status().containerStatus();

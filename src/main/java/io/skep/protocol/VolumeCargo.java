@@ -3,11 +3,11 @@ package io.skep.protocol;
 import java.util.List;
 
 /**
- * One copy pass of a move of local volumes to another node. Each pass brings the receiver's staged
- * copy up to date, as rsync does.
+ * Describes a node-to-node transfer: one copy pass of a move of local volumes to another node. Each
+ * pass brings the receiver's staged copy up to date, as rsync does.
  *
- * @param move the id of the move: 1 to 64 letters and digits
- * @param version the log index of the causing event; no pass runs after a later one of its move
+ * @param move the ID of the move: 1 to 64 letters and digits
+ * @param version the causing event's log index; a pass is refused after one with a higher version
  * @param last whether the copy must be exact and synced to disk afterwards. Such a pass fails if a
  *     container that can write to one of the volumes runs on the sender.
  */
@@ -22,7 +22,7 @@ public record VolumeCargo(String move, long version, List<String> volumes, boole
     return destination(move);
   }
 
-  /** Returns the destination key that all passes of a move share. */
+  /** Returns the key that a move's passes share; a transfer ends earlier ones with its key. */
   public static String destination(String move) {
     return "move " + move;
   }

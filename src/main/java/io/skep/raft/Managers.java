@@ -15,7 +15,6 @@ import java.util.function.Predicate;
  */
 public interface Managers {
 
-  /** This manager's id. */
   String self();
 
   /** The members of the group, including this one; empty while a new manager waits to be added. */
@@ -27,12 +26,7 @@ public interface Managers {
   /** Whether this manager is a leader with a majority, or has recently heard from such a leader. */
   boolean hasQuorum();
 
-  /**
-   * Whether more than half of the selected members are reachable. Only the leader knows the
-   * reachability of all members.
-   *
-   * @param filter selects the members by id
-   */
+  /** Whether a majority of the members with matching IDs is reachable. Only the leader knows. */
   default boolean isQuorum(Predicate<String> filter) {
     List<Manager> all = members().stream().filter(each -> filter.test(each.id())).toList();
     long reachable =
@@ -45,31 +39,26 @@ public interface Managers {
 
   /**
    * Asks the other managers to confirm that this one is the leader, because a leader may not know
-   * that it has been replaced.
-   *
-   * @return the term in which this manager was the leader at some time after this call; 0 if it was
-   *     not, or if too few have responded after two seconds; never fails
+   * that it has been replaced. Completes with the term in which it was the leader at some time
+   * after this call; with 0 if it was not, or if too few have responded after two seconds. Never
+   * fails.
    */
   CompletionStage<Long> confirmLeadership();
 
   /**
-   * Adds a running manager that waits to join ({@link GroupConfig.Start#JOIN}), after bringing it
-   * up to date. Completes immediately if it is already a member with this address. A member that
-   * had this address before is replaced in the same step.
+   * Adds a running manager that waits to join ({@link GroupConfig.Start#JOIN}), given its Raft
+   * host:port, after bringing it up to date. Completes immediately if it is already a member with
+   * this address. A member that had this address before is replaced in the same step.
    *
    * <p>Fails with {@link MembershipException.Reason#NOT_REACHED} within six seconds if the address
    * is not reachable; the group is not changed then.
-   *
-   * @param address host and port of the new manager's Raft server
    */
   CompletionStage<Void> add(String id, String address);
 
   /**
-   * Makes this manager connect to a member at another address, until the group commits a new
-   * address for that member. Needs no leader, so managers whose addresses have all changed can
-   * still elect one. The override is not stored, and is ignored for a non-member.
-   *
-   * @param address host and port of the member's Raft server
+   * Makes this manager connect to a member's Raft server at another host:port, until the group
+   * commits a new address for that member. Needs no leader, so managers whose addresses have all
+   * changed can still elect one. The override is not stored, and is ignored for a non-member.
    */
   void redirect(String id, String address);
 
@@ -85,11 +74,7 @@ public interface Managers {
   /** Transfers leadership to an up-to-date manager. Does nothing if that one already leads. */
   CompletionStage<Void> transferLeadership(String id);
 
-  /**
-   * If this manager is the leader, tries once to transfer leadership to another one that responds.
-   *
-   * @return completes when the attempt is over; never fails
-   */
+  /** If leader, tries once to transfer leadership to a responsive manager. Never fails. */
   CompletionStage<Void> handOver();
 
   /** Completes when this manager was removed from the group; its journal then refuses writes. */

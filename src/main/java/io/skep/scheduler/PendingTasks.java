@@ -27,7 +27,7 @@ final class PendingTasks {
   private final Map<Long, TaskId> untried = new TreeMap<>();
   private long nextPosition;
 
-  /** The tasks that are on {@link #hold}, by the service whose changes trigger their retry. */
+  /** Tasks that {@link #hold} has put aside, by the service whose changes trigger their retry. */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
@@ -76,7 +76,7 @@ final class PendingTasks {
     return Optional.ofNullable(reasons.get(id)).filter(why -> !why.equals(task(id).status().err()));
   }
 
-  /** Retries the task in any round, and requests one when its service or a sibling changes. */
+  /** Defers the task to the next round; a change of its service or a sibling task starts one. */
   void hold(TaskId id) {
     markTried(id);
     watch(id, task(id).serviceId());
@@ -124,7 +124,7 @@ final class PendingTasks {
     return due;
   }
 
-  /** Adjusts to a jump of the clock; {@code moved} has the tasks with their adjusted times. */
+  /** Adjusts to a jump of the wall clock; {@code moved} has the tasks with their adjusted times. */
   void shift(Duration step, Map<TaskId, Versioned<Task>> moved) {
     all.replaceAll(moved::getOrDefault);
     deadlines.replaceAll((_, time) -> time.plus(step));

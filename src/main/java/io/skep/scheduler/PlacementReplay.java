@@ -33,13 +33,13 @@ public final class PlacementReplay {
     this.schedulingRound = round(assigned, event);
   }
 
-  /** For events of early releases, which record no round, assumes that all events were known. */
+  /** Events of early releases record no round; assumes that the scheduler knew all earlier ones. */
   private static SchedulingRound round(LoggedEvent assigned, TaskAssigned event) {
     SchedulingRound known = event.round();
     return known == null ? new SchedulingRound(assigned.index() - 1, 0) : known;
   }
 
-  /** Access to a view before the round, and to the log after it. */
+  /** Access to the swarm's state (a view) before the round, and to the event log after it. */
   public interface History {
     /** Returns a view without events after this index or this time. It may be older, or empty. */
     SwarmView before(long index, Instant time);
@@ -48,17 +48,14 @@ public final class PlacementReplay {
     Iterator<LoggedEvent> after(long index);
   }
 
-  /** Returns the verdicts on all nodes for an assignment event; empty if its task is not found. */
+  /** Returns why each node did or did not fit the assigned task; empty if the task is not found. */
   public static Optional<List<Verdict>> verdicts(LoggedEvent assignment, History history) {
     return assignment.recorded().event() instanceof TaskAssigned event
         ? new PlacementReplay(assignment, event).replay(history)
         : Optional.empty();
   }
 
-  /**
-   * Returns a view that is old enough to see all recent failures, including those of tasks that
-   * were removed since.
-   */
+  /** Returns a view old enough to have all recent failures, even of tasks removed since. */
   private SwarmView startingView(History history) {
     Instant time = assigned.recorded().meta().time();
     return history.before(schedulingRound.seen(), time.minus(RecentFailures.WINDOW));
@@ -71,7 +68,7 @@ public final class PlacementReplay {
     Map<Integer, LoggedEvent> earlier = new TreeMap<>();
     while (log.hasNext()) {
       LoggedEvent next = log.next();
-      if (next.index() <= schedulingRound.seen()) {
+      if (next.index() <= schedulingRound.seen()) { // the scheduler knew this event
         view = view.apply(next);
         scheduler.follow(view, List.of(next));
       } else if (!collectEarlier(next, earlier)) {
@@ -90,7 +87,7 @@ public final class PlacementReplay {
         .or(() -> pending.map(task -> scheduler.explain(TaskGroup.of(task), now)));
   }
 
-  /** Collects a task placed earlier in the same round. Returns false once the round is over. */
+  /** Collects a task with an earlier turn (position) in the same round; false once that is over. */
   private boolean collectEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
     if (!(next.recorded().event() instanceof TaskAssigned other)) {
       return true;

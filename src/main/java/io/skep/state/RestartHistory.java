@@ -3,13 +3,13 @@ package io.skep.state;
 import java.time.Instant;
 import java.util.List;
 
-/** The times at which a slot's tasks were restarted under one service revision, oldest first. */
+/** When the tasks of one slot (replica) were restarted under a service revision, oldest first. */
 public record RestartHistory(long revision, List<Instant> restarts) {
   /** How many restarts are kept, unless the restart policy allows more attempts. */
   public static final int MAX_RESTARTS = 1000;
 
   public RestartHistory {
-    restarts = PackedTimes.from(restarts);
+    restarts = PackedTimes.from(restarts); // a compact, immutable list
   }
 
   static RestartHistory of(long revision) {

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides which tasks share a container. A task with Docker Compose semantics reuses the container
- * of the last task that ran in its slot if spec and node are the same, because Compose restarts a
- * container with its files intact.
+ * Decides which tasks share a container. A task with Docker Compose semantics reuses that of the
+ * last task that ran in its slot (replica position) if spec and node are the same, because Compose
+ * restarts a container with its files intact.
  */
 public record SlotContainers(SwarmView view) {
   /** Whether the task may reuse a container, and pass its own on. */
@@ -28,7 +28,7 @@ public record SlotContainers(SwarmView view) {
         && task.volumes().isEmpty();
   }
 
-  /** Returns the task whose container this one, assigned or not, would reuse on that node. */
+  /** Returns the task whose container this one would reuse, if it is or gets on the same node. */
   public Optional<Entry> containerDonor(Task task) {
     if (!appliesTo(task)) {
       return Optional.empty();
@@ -98,7 +98,7 @@ public record SlotContainers(SwarmView view) {
         .findFirst();
   }
 
-  /** Compares the specs, ignoring a forced update only if it is a restart or its rollback. */
+  /** Compares the specs; a differing ForceUpdate is ignored only for a restart or its rollback. */
   private static boolean hasSameSpec(Task earlier, Task task) {
     Task laterForced = earlier.spec().forceUpdate() > task.spec().forceUpdate() ? earlier : task;
     return earlier.spec().equals(task.spec())

@@ -4,7 +4,7 @@ import io.skep.model.EntityKind;
 import java.util.List;
 import java.util.Set;
 
-/** Receives each batch of events in order, with the resulting swarm state. Must not block. */
+/** Receives each batch of events in order, with the resulting state (view). Must not block. */
 @FunctionalInterface
 public interface ViewListener {
   void changed(SwarmView view, List<LoggedEvent> events);

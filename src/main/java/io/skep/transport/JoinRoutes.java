@@ -26,12 +26,9 @@ public final class JoinRoutes {
   static final String POLICY_PATH = "/control/v1/certificate";
   static final String MANAGERS_PATH = "/control/v1/managers";
 
-  /**
-   * A query parameter of {@link #POLICY_PATH}: the index of the last node removal the caller knows.
-   */
+  /** A query parameter: the log index of the last node removal that the caller knows. */
   static final String KNOWN_INDEX_PARAM = "known";
 
-  /** The status that a follower returns for requests that only the leader can handle. */
   private static final int MISDIRECTED_REQUEST = 421;
 
   /** Set by a follower that forwards a request: the IP address of the original client. */
@@ -49,7 +46,7 @@ public final class JoinRoutes {
     this.client = client;
   }
 
-  /** Creates the routes; {@code client} forwards requests and authenticates as this manager. */
+  /** {@code client} forwards requests to the leader, and authenticates as this manager. */
   public static ControlRoutes of(JoinService joinService, ControlClient client) {
     JoinRoutes routes = new JoinRoutes(joinService, client);
     return ControlRoutes.none()

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The swarm functions behind the routes for joining and renewing. Each manager has one.
+ * Implements the routes for joining a swarm and renewing node certificates, on each manager.
  *
  * <p>{@link #admit}, {@link #readmit} and {@link #renew} are called on the leader only. They fail
  * with a {@link ControlException}.
@@ -15,16 +15,13 @@ public interface JoinService {
   /** PEM of the root certificate, byte for byte as it was hashed for the current join tokens. */
   String root();
 
-  /** The managers, so that clients can find the leader. */
   List<ManagerAddress> managers();
 
   LeaderInfo leader();
 
   /**
-   * Returns a node's certificate policy. Throws a {@link ControlException} if this manager does not
-   * know the node, or its state may be outdated.
-   *
-   * @param knownIndex the index of the last node removal that the node knows
+   * Returns the role and issuer that a node's certificate should have. Throws if this manager does
+   * not know the node, or may be behind {@code knownIndex}, the last node removal the node knows.
    */
   CertificatePolicy policy(NodeId node, long knownIndex);
 

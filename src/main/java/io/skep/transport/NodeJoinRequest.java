@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A machine's request to join. It contains no node ID, because the managers assign one.
  *
- * @param token the join token; a secret, sent only to a manager verified by the token's digest
- * @param request PEM of a certificate request
+ * @param token the join token; a secret, sent only to a manager whose CA matches the token's digest
+ * @param request PEM of a certificate signing request
  * @param availability active, pause or drain, as in Docker; null for active
  * @param address the address at which other nodes reach the machine, without a port
- * @param control host and port of the machine's control port, used if it becomes a manager
+ * @param control the machine's host:port for node-to-node requests, used if it becomes a manager
  */
 public record NodeJoinRequest(
     String token,

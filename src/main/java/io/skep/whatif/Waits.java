@@ -12,14 +12,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects, for a what-if report, how long the tasks of each slot waited for a node, and why. */
+/** Collects for {@code skep what-if} how long each slot's tasks waited for a node, and why. */
 final class Waits implements RunStatistics.TaskListener {
-  /**
-   * The total time that the tasks of a slot waited.
-   *
-   * @param reason the scheduler's latest message
-   * @param open whether a task was still waiting at the end
-   */
+  /** A slot's total waiting time, with the scheduler's latest message as the reason. */
   record Wait(Duration length, String reason, boolean open) {
     static final Wait NONE = new Wait(Duration.ZERO, "", false);
   }

@@ -35,12 +35,11 @@ public record TaskRecord(
     return Objects.requireNonNullElse(status.state(), TaskState.NEW);
   }
 
-  /** Whether a container is known to have been created for the task. */
   boolean hasContainer() {
     return status.hasContainerId();
   }
 
-  /** Whether creating the container, which cluster volumes defer, needs lost secrets or configs. */
+  /** Whether lost secrets or configs block the container's creation, which CSI volumes defer. */
   public boolean awaitsPayloads() {
     return awaitsAuth && !task.dependencies().volumes().isEmpty() && !hasContainer();
   }

@@ -27,7 +27,6 @@ final class Checksum {
     return hash;
   }
 
-  /** Returns the hash of an entry's name only. */
   static long of(String name) {
     long hash = name.length();
     for (int i = 0; i < name.length(); i++) {

@@ -32,12 +32,12 @@ final class BridgeSubnets {
     this.hostRoutes = hostRoutes;
   }
 
-  /** Records the subnet of the gateway network or the routing mesh network. */
+  /** Remembers the subnet of one of Skep's bridges: the gateway or the routing mesh network. */
   void recordSubnet(JsonNode network) {
     previousSubnets.put(EngineNetworks.name(network), network.at("/IPAM/Config/0/Subnet").asText());
   }
 
-  /** Adds a subnet to a create request that would leave the choice to the engine; returns it. */
+  /** Adds a subnet to a create request that leaves the choice to the engine; returns the body. */
   ObjectNode withSubnet(ObjectNode body) {
     if (!body.path("Driver").asText().equals("bridge")
         || !body.path("EnableIPv4").asBoolean(true)

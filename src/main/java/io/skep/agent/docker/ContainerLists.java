@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists containers by label. One that a later task has reused matches that task's ID. */
+/** Lists containers by label. A container that a later task reuses matches that task's ID. */
 record ContainerLists(EngineApi api) {
   List<ContainerSummary> list(Map<String, @Nullable String> labels) {
     String labelFilter =

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Lists and watches the engine's containers for the node's networking. Thread-safe. */
+/** Lists and watches the Docker Engine's containers for the node's networking. Thread-safe. */
 final class NetworkedContainers {
   private static final String EVENT_FILTERS =
       "{\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}";
@@ -37,6 +37,7 @@ final class NetworkedContainers {
   List<NetworkedContainer> running() {
     List<JsonNode> all = networks.all();
     NetworkedReader reader = new NetworkedReader(all, OverlayNames.hasIpv6());
+    // Without swarm networks, only standalone containers with this label matter.
     QueryString query =
         all.stream().allMatch(network -> EngineNetworks.swarmId(network).isEmpty())
             ? QueryString.of("filters", EngineNetworks.filter("label", TaskLabels.CONTAINER))
@@ -56,7 +57,7 @@ final class NetworkedContainers {
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
       NetworkEngine.ListedContainer container = ContainerReader.parseListed(each);
       found.put(container.id(), container);
-      // A committed image passes the label on. The oldest container is listed last and wins.
+      // "docker commit" copies the label. The oldest container is listed last and wins.
       found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
     }
     return found;

@@ -21,7 +21,7 @@ public final class ContainerConfigs {
     return new VolumeWriter(name, TaskLabels.current(name, labels), program(config, ""));
   }
 
-  /** Returns the image, entrypoint and command. {@code imageId} is empty if unknown. */
+  /** {@code imageId} is empty if unknown. */
   public static Program program(JsonNode config, String imageId) {
     return new Program(
         config.path("Image").asText(),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The volumes of an engine. All methods block, and throw {@link EngineException}. */
+/** The volumes of a Docker Engine. All methods block, and throw {@link EngineException}. */
 public interface VolumeStore {
   record Volume(String driver, Map<String, String> options, Map<String, String> labels) {}
 
@@ -26,7 +26,7 @@ public interface VolumeStore {
   /** Returns the containers that mount each of these volumes, running or not. */
   Map<String, List<VolumeSurvey.User>> users(List<String> names);
 
-  /** Returns the labels and the program of the named container; empty if it is gone. */
+  /** Describes the named container as a writer of volumes; empty if it is gone. */
   Optional<VolumeWriter> writer(String container);
 
   /** Fills in the image's default entrypoint and command, if the engine has the image. */

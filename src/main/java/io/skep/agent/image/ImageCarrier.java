@@ -39,7 +39,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   /** How long an engine may take to start, or to accept more bytes. */
   private static final Duration ENGINE_TIMEOUT = Duration.ofMinutes(1);
 
-  /** An engine is silent while it exports or unpacks, so timeouts grow with size at this rate. */
+  /** An engine is silent while it exports or unpacks, so timeouts assume this minimum rate. */
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
   /** The timeout for an export whose size is not yet known. */
@@ -49,8 +49,8 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   private final NodeImages images;
 
   /**
-   * Images whose last transfer failed midway. They are next read through {@code docker save}, in
-   * case reading the store's files directly was the cause.
+   * Images whose last transfer failed. They are next read by {@code docker save}, in case reading
+   * the engine's image files directly was the cause.
    */
   private final Set<PinnedImage> failedImages = ConcurrentHashMap.newKeySet();
 
@@ -100,7 +100,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
           });
       out.flush();
       watchdog.suspend(); // The receiver times out its own engine.
-      in.readBoolean();
+      in.readBoolean(); // the receiver's confirmation
       failedImages.remove(image);
     } catch (IOException e) {
       if (failedImages.size() >= MAX_FAILED_IMAGES) {

@@ -39,13 +39,13 @@ final class PublishedPorts implements Closeable {
   /** The minimum interval between retries if more ports are occupied. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  /** How long this process may need to spawn a child. */
+  /** How long spawning a child process may take; meanwhile the child holds our sockets. */
   private static final Duration SPAWN_DELAY = Duration.ofMillis(200);
 
   private final PortHolder holder = new PortHolder();
   private Set<PublishedPort> desired = Set.of();
 
-  /** The {@link PortSockets} names for each desired port. */
+  /** Each desired port's sockets, named PROTOCOL/PORT/ADDRESS as {@link PortSockets} expects. */
   private Map<PublishedPort, List<String>> sockets = Map.of();
 
   /** Whether any port is limited to some addresses, so that the host's addresses matter. */
@@ -56,7 +56,7 @@ final class PublishedPorts implements Closeable {
   private volatile Set<PublishedPort> occupiedByOthers = Set.of();
 
   /** Reserves exactly these ports, as far as they are free. */
-  @SuppressWarnings("ReferenceEquality") // An equal copy only costs more time.
+  @SuppressWarnings("ReferenceEquality") // An equal copy only causes needless work.
   void reserve(Set<PublishedPort> ports) throws IOException {
     if (ports != desired) {
       addressLimited = ports.stream().anyMatch(PublishedPorts::isLimited);
@@ -170,7 +170,7 @@ final class PublishedPorts implements Closeable {
         .toList();
   }
 
-  /** The host's addresses, except those of Skep's own devices and name server. */
+  /** The host's addresses, except those of Skep's devices ("vxm" is the mesh's) and name server. */
   private static List<InetAddress> readHostAddresses() {
     return HostAddresses.of(
             device -> !OverlayNames.isOverlay(device) && !device.matches("vxm|skep.*"))

@@ -105,6 +105,7 @@ public final class TaskSteps {
     this.networks = networks;
     this.tmpfs = tmpfs;
     this.sockets = sockets;
+    // "payloads": secrets and configs
     this.work = new TaskWork(engine, networks, clock, new PayloadFiles(tmpfs), sockets, volumes);
     this.images = new ImagePuller(engine, calls, settings);
     this.awaitedImages = new AwaitedImages(engine, calls, settings.callTimeout());
@@ -157,7 +158,6 @@ public final class TaskSteps {
     return earlierContainers;
   }
 
-  /** Answers the leader's query for this host's volumes, paths, containers and ports. */
   public CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
     return calls.run(
         settings.callTimeout(),
@@ -167,7 +167,7 @@ public final class TaskSteps {
         });
   }
 
-  /** Answers the leader's query for the state of the local volumes that it has on record. */
+  /** Answers the leader's query for the state of the local volumes that it expects here. */
   public CompletableFuture<AgentAnswer> checkVolumes(AgentQuestion.CheckVolumes request) {
     return calls.run(
         settings.callTimeout(), () -> new AgentAnswer.VolumesFound(data.check(request.volumes())));
@@ -182,7 +182,9 @@ public final class TaskSteps {
     return settings.waitReportDelay();
   }
 
-  /** Stops containers left by this host's former nodes; the next periodic listing retries. */
+  /**
+   * Stops containers that this host ran under earlier node IDs; the next periodic check retries.
+   */
   void stopFormerContainers() {
     var _ = calls.run(settings.callTimeout(), earlierContainers::stopLeftovers);
   }
@@ -225,10 +227,7 @@ public final class TaskSteps {
         });
   }
 
-  /**
-   * Removes all networks that were created for tasks, and their links to other nodes. The kernel is
-   * cleaned up even if the engine is unreachable.
-   */
+  /** Removes the tasks' networks. Cleans up the kernel even if the engine is unreachable. */
   CompletableFuture<Boolean> leaveNetworks() {
     return calls.run(
         settings.callTimeout(),
@@ -253,7 +252,6 @@ public final class TaskSteps {
             });
   }
 
-  /** Reads one task from the store; empty if it is not there. */
   CompletableFuture<Optional<StoredTask>> reload(TaskId task) {
     return calls.runUnbounded(() -> store.read(task));
   }
@@ -340,7 +338,7 @@ public final class TaskSteps {
         : calls.runLong(settings.callTimeout(), step);
   }
 
-  /** Blocks a task that failed a volume check; rejects it if a {@code skep run} user is waiting. */
+  /** Makes a task wait after a failed volume check, but rejects one of {@code skep run}. */
   private TaskMessage blockOrReject(AssignedTask task, String step, String reason) {
     return OneOff.isOneOff(task.serviceId())
         ? new StepDone(StepResult.of(statuses().rejected(step, "refused instead of " + reason)))
@@ -351,7 +349,7 @@ public final class TaskSteps {
     return runShort(() -> work.inspect(task, lastStatus));
   }
 
-  /** For an ended task: stops its container if it runs again, or deletes its files if removed. */
+  /** For an ended task: stops its container if that runs again, else deletes unused files. */
   CompletableFuture<TaskMessage> cleanUpAfterEnd(AssignedTask task, Signal signal) {
     return signal == Signal.RUNNING ? shutDown(task) : runShort(() -> work.deleteUnusedFiles(task));
   }

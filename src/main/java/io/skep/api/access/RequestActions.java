@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions that a request needs, and what the request would do, for the case that a second
- * person must approve it. Built by one of the {@link RequestReaders}.
+ * The permissions that a request needs, and what the request would do, in case a second person must
+ * approve it. Built by one of the {@link RequestReaders}.
  *
  * @param needs the required actions, each with its object's name for a denial message, or ""
  * @param objectName the name of the request's target; empty for none
@@ -36,7 +36,7 @@ record RequestActions(
 
   /** How carrying out the request affects its approval. */
   enum Effect {
-    /** The route's default. */
+    /** As the route's rule says. */
     DEFAULT,
     /** The Docker engine carries it out, so the event log will not show the result. */
     BY_ENGINE,
@@ -90,10 +90,7 @@ record RequestActions(
     return List.copyOf(needs.keySet());
   }
 
-  /**
-   * Returns the name of an action's object for a denial message. A privileged action on the route's
-   * kind defaults to the request's target.
-   */
+  /** Names an action's object in a denial; for a privileged action, by default the target. */
   String nameOf(Action action, RouteRule rule) {
     String name = needs.getOrDefault(action, "");
     return name.isEmpty() && action.verb() == Verb.PRIVILEGED && action.kind() == rule.kind()
@@ -109,9 +106,8 @@ record RequestActions(
   }
 
   /**
-   * Returns everything that determines the request's effect, except the object version in the
-   * query. The format must not change between releases, because approvals are stored under its
-   * digest.
+   * Returns everything that determines the request's effect, except the object version. The text
+   * must not change between releases, because approvals are stored under its digest.
    */
   String approvalIdentity(IncomingRequest request, String rawQuery) throws IOException {
     String body = request.head().method().equals("PUT") ? "" : request.body().utf8String();

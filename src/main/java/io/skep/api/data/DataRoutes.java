@@ -48,7 +48,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list the local volumes of services, and repair them after a loss of data. */
+/**
+ * The routes that list the local volumes of services, and repair them after a loss of data: a slot
+ * (replica) can start empty, be restored from a backup, or "return" to an old copy of its volume.
+ */
 public record DataRoutes(Gate gate) {
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
 
@@ -167,7 +170,7 @@ public record DataRoutes(Gate gate) {
     return slot.isMissingNode() ? null : slot.asLong();
   }
 
-  /** Returns the current local volumes; throws if the swarm's format does not record them yet. */
+  /** Returns the local volumes; throws if the swarm is not yet upgraded to record them. */
   static LocalData localData(ActiveSwarm swarm) {
     SwarmView view = swarm.view().current();
     if (!view.allows(Feature.VOLUME_RECORDS)) {
@@ -257,7 +260,7 @@ public record DataRoutes(Gate gate) {
         _ -> new DataEvent.SlotsReturned(event.host(), event.volumes(), replaced));
   }
 
-  /** Runs a command on a node; returns the volumes that it set aside. Fails with status 409. */
+  /** Runs a command on a node; returns the backup names of replaced volumes. Fails with 409. */
   static CompletionStage<Map<String, String>> sendCommand(
       ActiveSwarm swarm, DataHost host, AgentQuestion command) {
     return NodeInventories.askAgent(swarm, host.id(), command, COMMAND_TIMEOUT)

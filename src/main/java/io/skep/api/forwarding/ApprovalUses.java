@@ -51,7 +51,7 @@ final class ApprovalUses {
     this.history = history;
   }
 
-  /** Wraps the handler so that a request with an approval runs only while the approval is valid. */
+  /** Makes a request run only while its approval is valid, unless that was used up in advance. */
   Handler guard(Handler handler) {
     return request ->
         ApprovalHeader.of(request.headers())
@@ -96,7 +96,7 @@ final class ApprovalUses {
   private ApiResponse execute(ApprovalHeader header, ApiRequest request, Handler handler) {
     String id = header.approved().id();
     recordMissedUse(id);
-    if (header.use() == Use.DECISION) {
+    if (header.use() == Use.DECISION) { // the request grants, withdraws or rejects it
       return handler.handle(request).toCompletableFuture().join();
     }
     if (!isValid(id)) {
@@ -150,7 +150,7 @@ final class ApprovalUses {
     return history
         .from(after)
         .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
-        // Skip deployment steps: they still carry the approval that the deployment's start used up.
+        // Skips a deployment's later events: they carry the approval that its start used up.
         .filter(event -> DeploymentCause.of(event.recorded().meta().cause()).isEmpty())
         .filter(
             event -> {

@@ -12,19 +12,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Serves requests that another manager forwards, on behalf of that manager's client. */
 public final class ForwardedApi {
-  /**
-   * The header in which a manager names the client that sent the request. It is removed from
-   * requests that come from clients.
-   */
+  /** Names the client whose request a manager forwards. Removed from clients' own requests. */
   public static final String PRINCIPAL_HEADER = "X-Skep-Principal";
 
   /** The header with the request's id on the manager that received it. */
   public static final String REQUEST_ID_HEADER = "X-Skep-Request";
 
-  /**
-   * The header of a request that was sent to a previous leader without a response: the index of an
-   * event from before that attempt.
-   */
+  /** Set if a previous leader got the request but did not respond: a log index from before that. */
   public static final String AFTER_INDEX_HEADER = "X-Skep-After";
 
   private static final Set<String> MANAGER_ONLY_HEADERS =
@@ -47,7 +41,7 @@ public final class ForwardedApi {
     this(router, new NotFoundHandler(), system);
   }
 
-  /** Also serves {@code engine} to managers that open a tunnel; see {@link #serveEngine}. */
+  /** Also passes requests to the Docker Engine for managers that open a tunnel. */
   public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
     this.engine = engine;
     this.engineOnlyService =
@@ -56,11 +50,7 @@ public final class ForwardedApi {
     this.handling = RequestDispatcher.forForwardedRequests(router, system);
   }
 
-  /**
-   * Handles a request as if its client had sent it to this manager.
-   *
-   * @param principal the client of the other manager
-   */
+  /** Handles a request as if {@code principal}, the other manager's client, had sent it here. */
   public CompletionStage<HttpResponse> handle(HttpRequest request, Principal principal) {
     return handle(request, principal, () -> false);
   }
@@ -71,11 +61,9 @@ public final class ForwardedApi {
     return handling.handle(request, principal, clientLeft);
   }
 
-  /**
-   * Passes the requests in a tunnel to this node's engine, until it ends. The manager at the other
-   * end has authorized them.
-   */
+  /** Passes a tunnel's requests, which the other manager has authorized, to the Docker Engine. */
   public void serveEngine(Duplex tunnel) {
+    // The peer counts as local (true), so it need not authenticate.
     ApiPeer peer = new ApiPeer(Principal.system("tunnel"), true, null);
     try (ClientQuotas.Connection quota = tunnelQuotas.connect(peer.principal(), true)) {
       new ClientConnection(tunnel, peer, RequestFilter.NONE, engineOnlyService, engine, quota)

@@ -27,12 +27,7 @@ final class ResponseHeadEncoder {
 
   private ResponseHeadEncoder() {}
 
-  /**
-   * Encodes the head.
-   *
-   * @param framing the header that determines the length of the body; without it, the body ends
-   *     when the connection is closed
-   */
+  /** Without a {@code framing} header for the body's length, the body ends with the connection. */
   static byte[] encode(ApiResponse response, List<Headers.Header> framing, boolean keepAlive) {
     List<Headers.Header> headers = new ArrayList<>(COMMON_HEADERS);
     headers.add(new Headers.Header("Date", DATE.format(Instant.now())));

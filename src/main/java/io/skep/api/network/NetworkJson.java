@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkJson {
   private NetworkJson() {}
 
-  /** Encodes a network as an element of a list. */
   static JsonNode listed(
       NetworkId id, Network network, AddressAllocations addresses, ApiVersion version) {
     return DockerMapper.parse(render(id, network, addresses, version, false));
@@ -120,7 +119,9 @@ public final class NetworkJson {
     json.writeEndObject();
   }
 
-  /** The allocated pools, or a node-local network's requested ones, to which nodes may add. */
+  /**
+   * Returns the allocated pools, or a node-local network's requested ones (a node may add more).
+   */
   private static @Nullable List<IpamPool> poolsToShow(
       NetworkSpec spec, @Nullable NetworkAddresses allocated, boolean nodeLocal) {
     if (allocated != null) {

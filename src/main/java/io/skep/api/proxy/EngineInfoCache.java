@@ -15,8 +15,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the engine's versions and properties. They are refreshed regularly, as the engine may be
- * restarted with other settings or upgraded while Skep runs.
+ * Caches the Docker Engine's versions and properties ("facts"). They are refreshed regularly, as
+ * the engine may be restarted with other settings or upgraded while Skep runs.
  *
  * <p>A ping is cheap and shows whether the engine's version has changed. The oldest supported API
  * version is only part of {@code /version}, for which an engine starts several processes. So that

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Creates networks with unique names. Since API 1.44, engines always check for duplicates; older
- * ones only do so if {@code CheckDuplicate} is set.
+ * Passes network creation on to the Docker Engine, and keeps names unique. Since API 1.44, engines
+ * always check for duplicates; older ones only do so if {@code CheckDuplicate} is set.
  */
 public final class NetworkCreation implements Handler {
 
@@ -24,7 +24,6 @@ public final class NetworkCreation implements Handler {
     this.engineProxy = engineProxy;
   }
 
-  /** Whether network names are always unique in this API version, whatever the request says. */
   public static boolean enforcesUniqueNames(ApiVersion version) {
     return version.compareTo(UNIQUE_NAMES_VERSION) >= 0;
   }

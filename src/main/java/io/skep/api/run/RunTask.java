@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks a one-off task on the manager that its client is connected to. Renews the task's lease
- * until closed; the leader removes a task whose lease has expired.
+ * Tracks the one-off task of a {@code skep run} on the manager that its client is connected to.
+ * Renews the task's lease until closed; the leader removes a task whose lease has expired.
  */
 final class RunTask implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunTask.class);
@@ -79,10 +79,7 @@ final class RunTask implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Renews the lease periodically. Each renewal has its own thread, so that neither a slow client
-   * nor a dead leader delays the next.
-   */
+  /** Each renewal has its own thread, so that no slow client or dead leader delays the next. */
   void keepLeaseAlive() {
     if (!closed) {
       CompletableFuture.delayedExecutor(Leases.RENEWAL_INTERVAL.toSeconds(), TimeUnit.SECONDS)
@@ -92,7 +89,7 @@ final class RunTask implements AutoCloseable {
   }
 
   void start() {
-    leaderRequests.setDesiredState(run, TaskState.COMPLETE);
+    leaderRequests.setDesiredState(run, TaskState.COMPLETE); // run until it exits
   }
 
   /** Requests the task's removal. If the request fails, the lease's expiry removes the task. */

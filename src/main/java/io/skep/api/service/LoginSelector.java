@@ -15,8 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses registry credentials (a "login") that work for a service's image, by trying the
- * candidates against the registry. Caches the results, so use one instance per API request.
+ * Chooses registry credentials (a "login"; {@link Sealed} means encrypted) that work for a
+ * service's image, by trying the candidates against the registry. Caches the results, so use one
+ * instance per API request.
  */
 public final class LoginSelector {
   private final SecretBox secrets;
@@ -31,7 +32,7 @@ public final class LoginSelector {
   /** The chosen login; {@code warnings} explain why it is not the requested one. */
   public record Choice(@Nullable Sealed login, List<String> warnings) {}
 
-  /** Applies {@link LoginChoice}; {@code others} are the fallbacks, in order of preference. */
+  /** Prefers a working {@code requested} login; {@code others} are the fallbacks, best first. */
   public CompletionStage<Choice> select(
       String image, @Nullable Sealed requested, List<Sealed> others) {
     List<Sealed> fallbacks =

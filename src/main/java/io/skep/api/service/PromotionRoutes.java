@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Promotes the canaries of a service or of a whole stack, so that the update continues. */
+/** Promotes canaries (an update's first tasks) of a service or stack, so the update continues. */
 public final class PromotionRoutes {
   /** The body field in which access control maps service IDs to the revisions it authorized. */
   public static final String AUTHORIZED_REVISIONS_FIELD = "judged";

@@ -39,7 +39,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Validates and executes requests that create, update or roll back a service. */
+/**
+ * Validates and executes requests that create, update or roll back a service. A "view" is a
+ * snapshot of the swarm's state, and "login" and "auth" both mean registry credentials.
+ */
 public final class ServiceChanges {
   private static final Set<String> REGISTRY_AUTH_SOURCES = Set.of("", "spec", "previous-spec");
   private static final Set<String> PREDEFINED_NETWORKS =
@@ -234,6 +237,7 @@ public final class ServiceChanges {
     }
   }
 
+  // Reported like an error of Swarm's managers (true), whose messages include the gRPC code.
   private static ApiException migrationRequired() {
     return ErrorResponses.of(
         new SpecFault(

@@ -42,16 +42,16 @@ final class SubscriptionJson {
     if (events.types() != null) {
       events.types().forEach(json.putArray("types")::add);
     }
-    if (events.commands()) {
+    if (events.commands()) { // only what users did themselves
       json.put("commands", true);
     }
   }
 
   private static void add(ObjectNode json, Progress progress) {
-    if (progress.stopped() != null) {
+    if (progress.stopped() != null) { // why delivery has stopped
       json.put("stopped", progress.stopped());
     }
-    json.put("redelivering", progress.redelivering());
+    json.put("redelivering", progress.redelivering()); // resending the undelivered events
     ArrayNode undelivered = json.putArray("undelivered");
     for (Undelivered each : progress.undelivered()) {
       undelivered

@@ -19,10 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates requests to create or join a swarm, in the same order and with the same messages as the
- * engine.
- */
+/** Validates requests to create or join a swarm, with Docker Engine's order and messages. */
 public final class InitChecks {
   private static final String BAD_LISTEN_ADDRESS =
       "listen address must be an IP address or network interface (with optional port number)";
@@ -37,7 +34,6 @@ public final class InitChecks {
 
   private InitChecks() {}
 
-  /** Validates a request to create a swarm; throws {@link ApiException}. */
   static SwarmInit check(InitRequest request, Instant now) {
     ErrorResponses.require(SwarmSpecs.validateSyntax(request.spec()));
     String listenText = request.listenAddr() == null ? "" : request.listenAddr();
@@ -73,6 +69,7 @@ public final class InitChecks {
         identity(request, now));
   }
 
+  /** Returns the ID, root CA and join tokens that a migration has created in advance, if any. */
   private static @Nullable SwarmIdentity identity(InitRequest request, Instant now) {
     SwarmIdentity identity = request.skepIdentity();
     Optional<String> fault =
@@ -88,7 +85,6 @@ public final class InitChecks {
     return identity;
   }
 
-  /** Validates a request to join a swarm; throws {@link ApiException}. */
   static SwarmJoin check(JoinRequest request) {
     String listenText = request.listenAddr() == null ? "" : request.listenAddr();
     if (listenText.isEmpty()) {

@@ -57,7 +57,7 @@ final class Fields {
         parent + "/" + field, DISPLAY_NAMES.getOrDefault(field, words(field)));
   }
 
-  /** Returns the name to pass to {@link Masking} for a field. Only the CA key is a credential. */
+  /** Returns a name that makes {@link Masking} hide the CA key, the only credential; else "". */
   static String credentialName(String field) {
     return field.equals("SigningCAKey") ? "key" : "";
   }
@@ -68,7 +68,6 @@ final class Fields {
         .contains(name + " " + value);
   }
 
-  /** Whether the field is a map with user-defined keys. */
   static boolean isMap(String field) {
     return MAPS.contains(field);
   }

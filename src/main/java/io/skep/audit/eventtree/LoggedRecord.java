@@ -10,15 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event in the canonical form that the Merkle tree hashes, which is the same on every manager
- * and for every journal backend.
- *
- * @param payload the content whose digest is {@link EventRecord#payload}; null if retention has
- *     removed it
+ * and for every journal backend. The payload is null if the retention policy has erased it.
  */
 record LoggedRecord(EventRecord event, byte @Nullable [] payload) {
 
   /**
-   * Converts a stored event. The journal backends serialize and number {@link TermOpened}
+   * The journal backends serialize and number {@link TermOpened}, a new leader's first event,
    * differently, so it gets its term as the sequence number and the leader's name as the payload.
    */
   static LoggedRecord of(StoredEvent event) {

@@ -52,11 +52,9 @@ public final class SignedTree {
   }
 
   /**
-   * Returns the request that asks a witness (a third party) to cosign the checkpoint: the body of
-   * {@code add-checkpoint} in C2SP {@code tlog-witness}.
-   *
-   * @param oldSize the tree size that the witness last signed; 0 for none
-   * @throws IllegalArgumentException if that size is beyond this tree or within the archive
+   * Returns the body of {@code add-checkpoint} in C2SP {@code tlog-witness}, which asks a third
+   * party to cosign the checkpoint. {@code oldSize} is the size that it last signed, or 0. Throws
+   * {@link IllegalArgumentException} if that size is beyond this tree or within the archive.
    */
   public String witnessRequest(long oldSize) {
     if (oldSize > 0 && oldSize < log.lastArchivedIndex()) {
@@ -73,10 +71,8 @@ public final class SignedTree {
   }
 
   /**
-   * Proves that an event is in the log, as in C2SP {@code tlog-proof}. The extra data is the leaf.
-   *
-   * @param index of the event, from 1
-   * @throws IllegalArgumentException if there is no such event
+   * Proves that an event (from 1) is in the log, as in C2SP {@code tlog-proof}, with the leaf as
+   * extra data. Throws {@link IllegalArgumentException} if there is no such event.
    */
   public String inclusionProof(long index) {
     long archived = log.lastArchivedIndex();

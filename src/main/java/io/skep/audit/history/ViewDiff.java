@@ -47,8 +47,7 @@ public final class ViewDiff {
   /**
    * An object that differs.
    *
-   * @param kind such as {@code service}
-   * @param id its id; for a task, that of the newer task in the slot
+   * @param id for a task, that of the newer task in the slot (replica position)
    * @param name its display name, such as {@code web.1}
    * @param summary a one-line description of the differences
    * @param differences the differences of its spec and state, with complete values; none for a task
@@ -123,7 +122,6 @@ public final class ViewDiff {
         (old, current) -> differ.between(old.spec(), current.spec()));
   }
 
-  /** Compares the objects of one kind. {@code compare} returns the differences of one object. */
   private <K, V> void compareObjects(
       String kind,
       Function<SwarmView, Map<K, Versioned<V>>> objectsOf,
@@ -190,7 +188,7 @@ public final class ViewDiff {
         : node.managerStatus().leader() ? "leader" : node.managerStatus().reachability();
   }
 
-  /** Compares tasks by slot (replica position), because tasks are replaced all the time. */
+  /** Compares tasks by slot, because tasks are replaced all the time. */
   private void compareTasks() {
     Map<String, SlotTask> before = slots(from);
     Map<String, SlotTask> after = slots(to);

@@ -3,10 +3,8 @@ package io.skep.audit.proof;
 import java.util.List;
 
 /**
- * The head of a Merkle tree, which is what gets signed, as in C2SP {@code tlog-checkpoint}.
- *
- * @param origin identifies the log
- * @param size the number of leaves
+ * The signed head of a log's Merkle tree, as in C2SP {@code tlog-checkpoint}: the log's name
+ * ({@code origin}), the number of leaves, and the root hash.
  */
 public record Checkpoint(String origin, long size, Hash root) {
   private static final int MIN_LINES = 3;
@@ -21,7 +19,6 @@ public record Checkpoint(String origin, long size, Hash root) {
     return new Checkpoint(lines.getFirst(), Long.parseLong(lines.get(1)), Hash.parse(lines.get(2)));
   }
 
-  /** Returns this checkpoint as a note signed with the key. */
   public String sign(SignerKey key) {
     return key.signedNote(text());
   }

@@ -5,9 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects durations for their median and maximum. Beyond {@link #MAX_SAMPLES} values, the median
- * is that of an evenly spaced sample, because a task that fails every few seconds adds 100,000 a
- * week.
+ * Collects durations for their median and maximum. The median is of an evenly spaced sample beyond
+ * {@link #MAX_SAMPLES} values, because a task that fails every few seconds adds 100,000 a week.
  */
 final class Durations {
   static final int MAX_SAMPLES = 1024;
@@ -32,7 +31,6 @@ final class Durations {
     millis[sampleCount++] = durationMillis;
   }
 
-  /** Drops every other sample, and doubles the sampling stride. */
   private void downsample() {
     sampleCount /= 2;
     for (int i = 0; i < sampleCount; i++) {

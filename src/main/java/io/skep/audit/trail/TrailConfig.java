@@ -7,10 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings of the audit trail in Cassandra, documented under {@code skep.trail} in {@code
- * reference.conf}.
+ * The settings of the audit trail, a copy of the event log in Cassandra. They are documented under
+ * {@code skep.trail} in {@code reference.conf}.
  *
- * @param cassandra how to connect, with the keyspace of the trail
  * @param ttl how old rows become before Cassandra removes them; empty for no limit
  * @param wideTables whether to write the tables whose partitions grow without limit
  */

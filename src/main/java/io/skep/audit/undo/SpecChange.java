@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An object's spec before (null if just created) and after an event that is to be undone. */
+/** An object's spec before ({@code old}, null if new) and after an event that is to be undone. */
 record SpecChange(@Nullable Record old, Record changed) {
   /**
    * Returns this change as if it had come after everything that automation (autoscaling, image
-   * tracking, rebalancing) has done up to the current spec. So automation causes no conflict, and
-   * its work stays unless this change enabled it or set the same field.
+   * tracking, rebalancing) has done up to the current spec. So automation never conflicts with the
+   * undo, and its work stays unless this change enabled it or set the same field.
    */
   SpecChange rebasedOnto(Record currentSpec) {
     if (!(currentSpec instanceof ServiceSpec current && changed instanceof ServiceSpec service)) {

@@ -26,10 +26,8 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * Builds TLS contexts with the CAs and client certificates that Docker Engine uses for a registry.
- * Like the engine, it reads the files for each request.
- *
- * @param directory has a subdirectory per registry, with CAs in {@code *.crt}, and client
- *     certificates in {@code NAME.cert} and {@code NAME.key}
+ * Like the engine, it reads them for each request, from the registry's subdirectory: CAs in {@code
+ * *.crt}, and client certificates in {@code NAME.cert} and {@code NAME.key}.
  */
 record RegistryTls(Path directory) {
   /** Returns the context for a registry; for an insecure one it accepts any certificate. */

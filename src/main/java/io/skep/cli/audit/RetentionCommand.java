@@ -10,7 +10,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code skep retention}: shows how far back the history is complete. */
+/**
+ * {@code skep retention}: shows how far back the event log is complete. In the response, {@code
+ * index} and {@code time} say from where it is (0 if from its start), {@code archived} is the last
+ * archived event's index, and {@code removed} counts the events whose content was erased.
+ */
 @Command(
     name = "retention",
     description = {

@@ -75,6 +75,7 @@ public final class StatsCommand implements Callable<Integer> {
     try (ApiClient apiClient = apiClientOptions.stream()) {
       JsonNode response = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
+      // The "horizon" is the time before which the history was removed; empty if it is complete.
       String historyStart = response.path("horizon").asText();
       if (!apiClientOptions.json && !historyStart.isEmpty()) {
         PrintWriter err = spec.commandLine().getErr();

@@ -38,7 +38,7 @@ final class UndoList {
     }
   }
 
-  /** Returns the deployments; none if the daemon's release predates them. */
+  /** Returns the deployments; none if the Skep daemon is too old to have them. */
   static JsonNode deployments(ApiClient apiClient) {
     try {
       return apiClient.get("/skep/v1/deployments");

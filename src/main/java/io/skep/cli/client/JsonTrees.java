@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Parses JSON trees without an ObjectMapper, whose creation takes a fifth of a short command. */
+/** Parses JSON without an ObjectMapper, whose creation takes a fifth of a short command's time. */
 final class JsonTrees {
   private static final JsonFactory PARSERS = new JsonFactory();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

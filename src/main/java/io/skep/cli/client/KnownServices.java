@@ -11,12 +11,7 @@ import java.util.Optional;
 
 /** The services that the user may read, sorted by name. */
 public record KnownServices(List<Entry> all) {
-  /**
-   * A service in the list.
-   *
-   * @param stack empty if it has none
-   * @param containerName the {@code container_name} from its Compose file; empty if it has none
-   */
+  /** {@code stack} and {@code containerName} (Compose's {@code container_name}) may be empty. */
   public record Entry(String id, String name, String stack, String containerName) {
     /** Whether the input names this service without its stack, or one of its containers. */
     private boolean matchesComposeName(String input) {
@@ -44,7 +39,6 @@ public record KnownServices(List<Entry> all) {
         service.at("/Spec/Labels").path(ComposeService.CONTAINER_NAME_LABEL).asText());
   }
 
-  /** Returns the services of a stack; none if there is no such stack. */
   public List<Entry> ofStack(String stack) {
     return all.stream().filter(each -> !stack.isEmpty() && each.stack().equals(stack)).toList();
   }

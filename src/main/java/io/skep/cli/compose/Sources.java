@@ -79,7 +79,7 @@ final class Sources implements AutoCloseable {
     return envFilesAfter(Map.of());
   }
 
-  /** Like {@link #envFiles}, but preceded by an include's env files, which they override. */
+  /** Like {@link #envFiles}, but preceded by a Compose include's env files, which they override. */
   Map<Path, String> envFilesAfter(Map<Path, String> included) {
     Map<Path, String> files = new LinkedHashMap<>();
     included.forEach((file, text) -> files.put(toolPath(file), text));

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * resume. The "first manager" is the one that made the plan and migrates before the other hosts.
  *
  * @param file the path of the {@link SavedSwarm}; empty except on the first manager
- * @param membership the {@code Swarm} section of the engine's info from before the migration
+ * @param membership the {@code Swarm} section of {@code docker info} from before the migration
  * @param attachments the swarm networks to which non-task containers must still be reconnected
- * @param sendsLogins whether the services get the user's registry logins
+ * @param sendsLogins whether the services get the user's registry credentials
  * @param firstManager its address; null on that manager itself, and in a record of release 0.4
  */
 record HostRecord(

@@ -34,7 +34,7 @@ record ReadySignals(ApiClient engine) {
   /** Exists while the manager waits, and only when all the hosts' signal networks exist. */
   private static final String WAITING_NETWORK = PREFIX + "0".repeat(12);
 
-  /** Tells hosts to detach: Docker Swarm may never release an attachment open at its shutdown. */
+  /** Tells hosts to detach, as Docker Swarm may never release what is attached at its shutdown. */
   private static final String STOP_NETWORK = PREFIX + "f".repeat(12);
 
   private static final Duration SIGNAL_DURATION = Duration.ofSeconds(10);

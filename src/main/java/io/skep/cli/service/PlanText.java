@@ -6,7 +6,11 @@ import io.skep.cli.output.TimeText;
 import io.skep.model.display.PlainText;
 import java.io.PrintWriter;
 
-/** Prints the plan for a change to a service, from a dry run: which tasks start, stop or wait. */
+/**
+ * Prints the plan for a change to a service, from a dry run. In its JSON, {@code told} summarizes
+ * the change, {@code moves} are the task starts and stops, {@code whole} says that the simulation
+ * ran to its end after {@code seconds}, and {@code assumes} names the simulation's assumptions.
+ */
 final class PlanText {
   private static final String ROW = "%10s  %-6s %-6s %s%n";
 

@@ -100,7 +100,7 @@ public final class RollbackCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns the last revision that changed the application, ignoring runs and scalings. */
+  /** Returns the last revision that is neither a scheduled job's run nor a change of replicas. */
   private static long lastChange(RevisionPages pages) {
     AtomicReference<JsonNode> last = new AtomicReference<>(MissingNode.getInstance());
     Long next = null;
@@ -120,6 +120,7 @@ public final class RollbackCommand implements Callable<Integer> {
     if (number < 2) {
       throw new CommandFailed("the service has no earlier revision of its application");
     }
+    // "sameAs" marks a rollback, and a "system:" principal one that Skep made itself.
     if (last.get().has("sameAs") && last.get().path("principal").asText().startsWith("system:")) {
       throw new CommandFailed(
           "the last update has failed and is already rolled back, by revision %s (expected: --revision N; 'skep revisions' lists them)"

@@ -28,11 +28,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks that canaries can run beside the old tasks, and are healthy when they are promoted. */
+/**
+ * Checks that canaries (an update's first few tasks) can run beside the old tasks of the stable
+ * spec, and are healthy when they are promoted, which lets the update replace the other tasks.
+ */
 public final class CanaryRules {
   private CanaryRules() {}
 
-  /** Returns why a command to a service must be refused; empty if it is allowed. */
   static Optional<Rejection> check(
       SwarmView view, ServiceId id, ServiceCommand command, ServiceSpec next) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
@@ -89,9 +91,8 @@ public final class CanaryRules {
   }
 
   /**
-   * Returns a mesh port or network that the next spec removes. The old tasks would lose it
-   * immediately, because the routing mesh and virtual IPs follow the service's spec, not the
-   * tasks'.
+   * Returns a routing mesh port or a network that the next spec removes. The old tasks would lose
+   * it immediately, because the mesh and virtual IPs follow the service's spec, not the tasks'.
    */
   private static Optional<String> findRemovedEndpoint(
       SwarmView view, ServiceSpec stable, ServiceSpec next) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line options of the daemon.
+ * The command line options of the Skep daemon.
  *
  * @param hosts where the API listens: Unix sockets, and TCP on loopback
  * @param engine the Docker Engine that gets all requests that do not concern the swarm
@@ -43,7 +43,7 @@ public record DaemonOptions(
     }
   }
 
-  /** Returns the drivers of cluster volumes on this host. */
+  /** Returns the CSI drivers of cluster volumes on this host. */
   public VolumeDrivers volumeDrivers() {
     return new HostDrivers(containers, VolumeSettings.of(settings.all()));
   }

@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of the daemon that a {@link SwarmNode} uses, and that outlive it.
+ * The components of the Skep daemon that a {@link SwarmNode} uses, and that outlive it.
  *
  * @param directory the swarm's data directory
  * @param leaderDependencies the daemon's services for the leader's control loops
+ * @param logins this node's own registry credentials
  * @param onRenewed receives the role in this node's certificate after each renewal
  */
 record NodeDependencies(

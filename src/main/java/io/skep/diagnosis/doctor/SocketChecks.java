@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds containers that see no swarm as they mount the engine's socket, not Skep's. */
+/** Finds containers that cannot see the swarm, as they mount Docker Engine's socket, not Skep's. */
 public record SocketChecks(List<String> engineSocketPaths) {
   private static final int MAX_NAMES = 20;
 

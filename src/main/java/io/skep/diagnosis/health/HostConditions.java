@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds this node's conditions (problems such as a full disk). The agent adds the engine's
- * condition and reports them to the leader; {@code skep health} and {@code skep doctor} show them
- * on the node itself.
+ * Finds this node's conditions (problems such as a full disk), except the Docker Engine's. The
+ * agent reports them to the leader, and {@code skep health} and {@code skep doctor} show them.
  */
 public final class HostConditions {
   private HostConditions() {}

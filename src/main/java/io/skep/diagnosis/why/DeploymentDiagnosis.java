@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 record DeploymentDiagnosis(WhyContext context) {
   private static final int MAX_NAMES = 8;
 
+  // A deployment with an "operation" only stops, starts or restarts services, and has no files.
   Diagnosis of(Diagnosis base, DeploymentId id) {
     SwarmView view = context.view();
     Deployment deployment = view.shared().deployments().get(id).orElse(null);

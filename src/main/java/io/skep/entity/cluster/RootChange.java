@@ -8,10 +8,6 @@ public sealed interface RootChange {
   /** Starts a rotation to this root, or retargets the rotation in progress. */
   record GoOver(RootRotation rotation) implements RootChange {}
 
-  /**
-   * Keeps the current root, and cancels a rotation in progress.
-   *
-   * @param caKey the new value of the root's key; null if only an external CA has it
-   */
+  /** Keeps the root and cancels any rotation. The key is null if only an external CA has it. */
   record Keep(@Nullable Sealed caKey) implements RootChange {}
 }

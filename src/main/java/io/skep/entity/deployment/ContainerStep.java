@@ -4,12 +4,12 @@ import io.skep.model.NodeId;
 import java.util.List;
 
 /**
- * A container of a Compose project that a deployment stops, or starts again.
+ * A container of a Compose project that a deployment stops to replace it, or starts again.
  *
  * @param host the node's hostname
  * @param service the name of the swarm service that replaces the container
  * @param needs the names of the services that {@code service} depends on
- * @param running whether the container was running when the deployment took the project over
+ * @param running whether the container was running when the deployment replaced the project
  * @param restart the container's restart policy at that time
  */
 public record ContainerStep(

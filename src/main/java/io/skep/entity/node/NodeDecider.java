@@ -35,8 +35,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a node. Whether the swarm keeps its quorum without a manager is checked before, by
- * an admission rule.
+ * Turns a node's commands into events, and applies the events. Whether the managers keep their
+ * quorum without the node is checked earlier, before a command gets here.
  */
 public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, Node> {
   @Override

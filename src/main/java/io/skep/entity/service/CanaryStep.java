@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The effect of an update on its service's canaries, the new tasks that await promotion. */
+/**
+ * The effect of an update on its service's canaries: a few tasks with the new spec, which run
+ * beside those of the old, "stable" spec until they are promoted and the update continues.
+ */
 public enum CanaryStep {
   /** Canaries start with the new spec, and the previous spec becomes the stable one. */
   START,

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a task. Observed and desired state only move forward. */
+/** Turns task commands into events and applies them. Observed and desired state only advance. */
 public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, Task> {
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
@@ -78,7 +78,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.resources(),
             command.round(),
             command.addresses(),
-            command.leftBehind().isEmpty() ? null : command.leftBehind(),
+            command.leftBehind().isEmpty() ? null : command.leftBehind(), // local volumes elsewhere
             command.volumes().isEmpty() ? null : command.volumes()));
   }
 

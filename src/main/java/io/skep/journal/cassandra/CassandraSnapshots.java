@@ -14,10 +14,9 @@ import scala.concurrent.Future$;
 import scala.runtime.BoxedUnit;
 
 /**
- * The snapshot store of pekko-persistence-cassandra with encrypted snapshots.
- *
- * <p>Snapshots need no protection against deposed leaders: an entity only contains committed
- * events, so a snapshot from a deposed leader may be old but is never wrong.
+ * The snapshot store of pekko-persistence-cassandra with encrypted ("sealed") snapshots. They need
+ * no protection against deposed leaders: an entity only contains committed events, so a snapshot
+ * from a deposed leader may be old but is never wrong.
  */
 public final class CassandraSnapshots extends CassandraSnapshotStore {
   private final CassandraJournal journal =
@@ -47,7 +46,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
         : super.loadAsync(persistenceId, limitTo(last, criteria)).map(this::decrypt, ec());
   }
 
-  /** Limits the criteria to the entity's last event, because a later snapshot is of lost events. */
+  /** Excludes snapshots after the entity's last sequence number: they include lost events. */
   private static SnapshotSelectionCriteria limitTo(long last, SnapshotSelectionCriteria criteria) {
     return new SnapshotSelectionCriteria(
         Math.min(last, criteria.maxSequenceNr()),

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the journal's Cassandra cluster for risks, and logs each new one. Checks when the
- * journal connects and then once a minute, because nodes may restart with other settings.
- * Thread-safe.
+ * Logs each new risk to the journal's Cassandra cluster. Checks when the journal connects and then
+ * once a minute, because nodes may restart with other settings. Thread-safe.
  */
 public final class ClusterRiskMonitor implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterRiskMonitor.class);

@@ -5,8 +5,8 @@ import io.skep.journal.PayloadCodec;
 import io.skep.model.Sha256;
 
 /**
- * Serializes and encrypts ("seals") payloads, and reverses that. The cipher binds each payload to
- * its entity and sequence number, so that payloads cannot be swapped.
+ * Serializes and encrypts event and snapshot payloads, and reverses that. The cipher binds each
+ * payload to its entity and sequence number, so that payloads cannot be swapped.
  */
 final class PayloadSealer {
   private final PayloadCipher cipher;
@@ -25,7 +25,7 @@ final class PayloadSealer {
     return cipher.open(encryptedBlob.bytes(), eventContext(persistenceId, sequenceNr));
   }
 
-  /** Returns the row with its payload replaced by the SHA-256, as history retention leaves it. */
+  /** Returns the row with its payload erased, and replaced by the SHA-256 of the plaintext. */
   static LogRow emptied(PayloadCipher cipher, LogRow row) {
     var plaintext =
         cipher.open(row.payload().bytes(), eventContext(row.persistenceId(), row.sequenceNr()));
@@ -53,7 +53,7 @@ final class PayloadSealer {
   }
 
   KeyCheck keyCheck() {
-    return new KeyCheck(cipher);
+    return new KeyCheck(cipher); // recognizes whether a keyspace was written with this key
   }
 
   private EncryptedBlob seal(Object payload, String context) {

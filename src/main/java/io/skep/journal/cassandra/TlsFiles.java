@@ -36,12 +36,7 @@ import javax.net.ssl.TrustManagerFactory;
 public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean checkHost) {
   private static final char[] NO_PASSWORD = new char[0];
 
-  /**
-   * The files for client authentication.
-   *
-   * @param certificate the certificate, followed by the rest of its chain
-   * @param key the private key, PKCS #8, not encrypted
-   */
+  /** A certificate followed by the rest of its chain, and its unencrypted PKCS #8 key. */
   public record Client(Path certificate, Path key) {}
 
   /** Reads the settings from {@code skep.cassandra.tls}; empty if TLS is off. */
@@ -65,11 +60,7 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
             tls.getBoolean("check-host")));
   }
 
-  /**
-   * Creates a TLS context from the files.
-   *
-   * @throws IOException if a file is missing or invalid; the message contains its name
-   */
+  /** Throws {@link IOException}, with the file's name, if a file is missing or invalid. */
   SSLContext context() throws IOException {
     try {
       var context = SSLContext.getInstance("TLS");

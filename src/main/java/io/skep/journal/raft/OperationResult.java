@@ -10,10 +10,8 @@ import org.apache.ratis.protocol.RaftClientReply;
 sealed interface OperationResult {
 
   /**
-   * The operation was applied, in this attempt or an earlier one.
-   *
-   * @param index the log index of the first event written. For {@link Operation.OpenTerm} it is a
-   *     flag: 1 if the same process also led the previous term, otherwise 0
+   * Applied, in this attempt or an earlier one. {@code index} is that of the first event written;
+   * for {@link Operation.OpenTerm} it is 1 if the same process led the previous term, otherwise 0.
    */
   record Done(long index) implements OperationResult {}
 

@@ -32,15 +32,11 @@ public final class CertificateIssuer {
     this.clock = clock;
   }
 
-  /** Returns the rights that a join token grants; throws if the token is not valid. */
   public JoinTokenGrant checkToken(Cluster cluster, String token, Instant now) {
     return JoinTokenGrant.of(token, cluster, secretCipher, now);
   }
 
-  /**
-   * Returns PEM of the certificate and its chain. Fails with a {@link ControlException}; its status
-   * is 503 if a retry may succeed.
-   */
+  /** Returns the PEM chain. Fails with {@link ControlException}, 503 if a retry may succeed. */
   public CompletionStage<String> sign(Cluster cluster, String request, Identity identity) {
     List<String> urls =
         ExternalAuthorities.urls(cluster.spec().caConfig(), signingRoot(cluster), root(cluster));
@@ -82,9 +78,7 @@ public final class CertificateIssuer {
     return String.valueOf(cluster.tlsInfo().trustRoot());
   }
 
-  /**
-   * The root that signs. During a root rotation this is the new one, cross-signed by the old one.
-   */
+  /** During a root rotation, the new root signs; it is cross-signed by the old one. */
   private static String signingRoot(Cluster cluster) {
     RootRotation rotation = cluster.rotation();
     return rotation == null ? root(cluster) : String.valueOf(rotation.tlsInfo().trustRoot());

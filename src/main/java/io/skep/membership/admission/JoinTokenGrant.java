@@ -44,10 +44,7 @@ public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
     return new JoinTokenGrant(NodeRole.of(pass.role()), fingerprint);
   }
 
-  /**
-   * Counts one use of a limited token. This is the last step of a join, and fails if another
-   * machine has taken the last use in the meantime.
-   */
+  /** The last step of a join: counts a use of a limited token; fails if none is left by now. */
   public CompletionStage<Void> use(Commands commands, NodeId node, Meta meta) {
     if (fingerprint == null) {
       return CompletableFuture.completedFuture(null);

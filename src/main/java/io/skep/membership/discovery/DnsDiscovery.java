@@ -8,10 +8,7 @@ import org.xbill.DNS.Lookup;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/**
- * Finds managers in DNS: by SRV records if the name starts with an underscore, otherwise by the
- * address records of {@code NAME[:PORT]}.
- */
+/** Finds managers in DNS: {@code _name} by SRV records, {@code NAME[:PORT]} by address records. */
 record DnsDiscovery(String name) implements Discovery {
   @Override
   public List<String> find() throws IOException {

@@ -27,11 +27,7 @@ record HttpStore(URI server, String key, StoreTls tls) {
         kind.startsWith("etcd") ? StoreTls.ETCD : StoreTls.CONSUL);
   }
 
-  /**
-   * Returns the body of a successful response. Authorization and body may be empty.
-   *
-   * @throws FileNotFoundException for status 404
-   */
+  /** Authorization and body may be empty. Throws {@link FileNotFoundException} for status 404. */
   String send(String method, String path, String authorization, String body) throws IOException {
     HttpResponse<byte[]> response;
     try {
@@ -64,7 +60,7 @@ record HttpStore(URI server, String key, StoreTls tls) {
     try {
       return (authorization.isEmpty() ? request : request.header("Authorization", authorization))
           .build();
-    } catch (IllegalArgumentException withTheToken) {
+    } catch (IllegalArgumentException withTheToken) { // no cause: it quotes the token
       throw new IOException("the token has characters that no HTTP header may have");
     }
   }

@@ -4,11 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.spec.StoppedLabel;
 import java.util.List;
 
-/**
- * The running and desired task counts of a service, compared before and after a node's downtime.
- *
- * @param alwaysRestarts whether the service's restart condition is {@code any}
- */
+/** A service's running and desired task counts, compared before and after a node's downtime. */
 public record ServiceCount(
     String name, long running, long desired, boolean alwaysRestarts, boolean isUpdating) {
   /** Parses the response to {@code GET /services?status=true}; skips jobs and stopped services. */
@@ -43,8 +39,8 @@ public record ServiceCount(
   }
 
   /**
-   * Returns the baseline for a resumed run, whose earlier count is unknown: all desired tasks, or
-   * the current count if tasks may have ended without being restarted.
+   * Returns the count to recover to if an interrupted command has lost the earlier one: all desired
+   * tasks, or the current count if tasks may have ended without being restarted.
    */
   public ServiceCount assumedBaseline() {
     return alwaysRestarts

@@ -1,4 +1,4 @@
-/** Docker's socket on a host: its paths, and the containers as Docker clients see them there. */
+/** The paths of Docker's socket on a host, and how containers appear to its clients. */
 @NullMarked
 package io.skep.model.socket;
 

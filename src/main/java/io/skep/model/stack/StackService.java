@@ -6,10 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service of a stack.
+ * A service of a stack, with its {@code depends_on} entries.
  *
- * @param spec the spec as a client would send it, but with secrets and configs referenced only by
- *     name
+ * @param spec as a client would send it, but with secrets and configs referenced only by name
  * @param legacySpec the spec that Skep 0.4.0's conversion rules give for the same file, if those
  *     rules produced the deployed service; otherwise null
  */

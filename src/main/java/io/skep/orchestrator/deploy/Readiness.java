@@ -14,7 +14,9 @@ public record Readiness(State state, String detail, long cause, @Nullable Instan
   public enum State {
     /** Some tasks are still starting, so other services that need them may fail meanwhile. */
     STARTING,
-    /** The tasks serve, but an update delay, the monitoring period or a promotion is pending. */
+    /**
+     * The tasks serve, but an update delay, the monitor period or a canary promotion is pending.
+     */
     MONITORING,
     /** The tasks have failed a few times. */
     RETRYING,

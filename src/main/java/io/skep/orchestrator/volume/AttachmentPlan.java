@@ -10,8 +10,9 @@ import io.skep.orchestrator.volume.VolumeContext.User;
 import io.skep.state.Versioned;
 
 /**
- * Plans the removal of a cluster volume from nodes that no longer need it: an orderly unmount, or a
- * forced release if the node is down or removed.
+ * Plans the removal of a cluster (CSI) volume from nodes that no longer need it: an orderly
+ * unmount, or a forced detach ("release") if the node is down or removed. A "grant" is a task's
+ * right to use the volume, and the "epoch" tells successive attachments apart.
  */
 record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan(Attachment attachment) {
@@ -28,6 +29,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
         && context.unmountingNode(attachment).isEmpty()) {
       if (context.releaseAt(attachment).filter(builder::isDueOrWakeAt).isPresent()) {
         String why = context.node(node).isPresent() ? "the node is down" : "the node was removed";
+        // false: the driver must detach it
         VolumeEvent.VolumeReleased released = new VolumeEvent.VolumeReleased(node, why, false);
         builder.add(context, new VolumeCommand.ReleaseVolume(attachment.epoch(), released), cause);
       }

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The body of a {@code /SecretProvider.GetSecret} request to a secret driver plugin. As in Docker
- * Swarm, empty fields are omitted.
- *
- * @param hostname the hostname in the service's spec, with its templates not expanded
+ * Swarm, empty fields are omitted, and templates in the hostname are not expanded.
  */
 @JsonInclude(Include.NON_EMPTY)
 public record SecretRequest(
@@ -31,12 +29,7 @@ public record SecretRequest(
       @JsonProperty("Mode") @JsonInclude(Include.NON_DEFAULT) int mode,
       @JsonProperty("Ports") @JsonInclude(Include.NON_EMPTY) List<Port> ports) {}
 
-  /**
-   * A published port.
-   *
-   * @param protocol 0 for TCP, 1 for UDP, 2 for SCTP
-   * @param publishMode 0 for the routing mesh, 1 for the host
-   */
+  /** {@code protocol} is 0 TCP, 1 UDP or 2 SCTP; {@code publishMode} 0 routing mesh or 1 host. */
   public record Port(
       @JsonProperty("Name") @JsonInclude(Include.NON_EMPTY) @Nullable String name,
       @JsonProperty("Protocol") @JsonInclude(Include.NON_DEFAULT) int protocol,

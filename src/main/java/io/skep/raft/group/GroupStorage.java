@@ -29,9 +29,8 @@ public final class GroupStorage {
 
   /**
    * Checks the log against the state machine, removes the remains of an interrupted first start,
-   * and, if requested, makes this member the only one of its group.
-   *
-   * @throws LogCorruptException if the log is damaged; nothing is changed then
+   * and, if requested, makes this member the only one of its group. If the log is damaged, throws
+   * {@link LogCorruptException} and changes nothing.
    */
   public static GroupStorage prepare(GroupConfig config, ManagerGroup.StateMachineProgress progress)
       throws IOException {
@@ -62,13 +61,9 @@ public final class GroupStorage {
   }
 
   /**
-   * Creates the files of a single-member group whose state machine starts from a checkpoint.
-   *
-   * @param groupDir see {@link GroupConfig#groupDir}
-   * @param address host and port of the member, for others that join later
-   * @param term the latest term in the checkpoint (Raft snapshot); the group begins with a higher
-   *     one
-   * @param checkpoint the Raft index of the checkpoint; the log begins after it
+   * Creates the files of a single-member group whose state machine starts from a checkpoint (a Raft
+   * snapshot). The log begins after the Raft index {@code checkpoint}, with a term above {@code
+   * term}. {@code address} is the member's host and port, for others that join later.
    */
   public static void create(Path groupDir, String self, String address, long term, long checkpoint)
       throws IOException {
@@ -92,7 +87,7 @@ public final class GroupStorage {
     return switch (config.start()) {
       case FORCE_NEW_GROUP -> true;
       case JOIN -> false;
-      case FOUND -> config.listen().isEmpty() || memberCount(groupDir) <= 1;
+      case FOUND -> config.listen().isEmpty() || memberCount(groupDir) <= 1; // founds a new group
     };
   }
 

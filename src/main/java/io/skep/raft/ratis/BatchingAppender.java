@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * than one more entry in the message. To Raft, this looks like a slower link.
  */
 final class BatchingAppender extends GrpcLogAppender {
-  /** The minimum time between two batches, and so a write's delay if a fast follower fails. */
+  /** The minimum time between two batches, and so the delay of a write if a fast follower fails. */
   static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
   /** How long batching stays off after the follower forwarded a request, since more may come. */
@@ -134,7 +134,7 @@ final class BatchingAppender extends GrpcLogAppender {
     return request;
   }
 
-  /** False for a configuration entry that would stop a leaving member from voting too early. */
+  /** False for a configuration entry that would make a leaving member stop voting too early. */
   private boolean maySend(LogEntryProto entry) {
     return !entry.hasConfigurationEntry()
         || entry.getIndex() <= getRaftLog().getLastCommittedIndex()

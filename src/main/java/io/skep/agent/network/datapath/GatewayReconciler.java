@@ -23,13 +23,10 @@ import java.util.Set;
  * keeps the host itself from answering ARP or IPv6 on these bridges.
  */
 public final class GatewayReconciler {
-  /**
-   * 30 days, because a bridge learns no MAC addresses from the frames that the rules of {@link
-   * Shortcuts} forward past it.
-   */
+  /** 30 days, as a bridge learns no MACs from frames that nftables {@link Shortcuts} divert. */
   private static final int BRIDGE_AGEING_CENTISECONDS = 30 * 24 * 3600 * 100;
 
-  /** Without ICMP rate limits, as the redirects that a gateway drops would starve its rejects. */
+  /** No ICMP rate limits: redirects, though dropped, would use up the quota for rejections. */
   private static final List<Sysctl> ROUTER_SYSCTLS =
       List.of(
           new Sysctl("/proc/sys/net/ipv4/ip_forward", "1"),
@@ -52,11 +49,7 @@ public final class GatewayReconciler {
     this.repairs = repairs;
   }
 
-  /**
-   * Makes the kernel match the desired gateways, and returns the differences that it found.
-   *
-   * @throws IllegalStateException with the kernel's error messages if a change failed
-   */
+  /** Returns the differences that it repaired; throws {@link IllegalStateException} on failure. */
   public static List<String> reconcile(Gateways desired, PacketSizes sizes, Links host)
       throws IOException {
     Repairs first = attempt(desired, sizes, host);
@@ -75,7 +68,7 @@ public final class GatewayReconciler {
   private static Repairs attempt(Gateways desired, PacketSizes sizes, Links host)
       throws IOException {
     Repairs repairs = new Repairs();
-    try (Netlink hostNetlink = Netlink.open(0, Netlink.NETLINK_ROUTE);
+    try (Netlink hostNetlink = Netlink.open(0, Netlink.NETLINK_ROUTE); // PID 0: the host
         Netlink gatewayNetlink = Netlink.open(desired.pid(), Netlink.NETLINK_ROUTE)) {
       GatewayReconciler reconciler =
           new GatewayReconciler(hostNetlink, gatewayNetlink, desired.pid(), repairs);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends IPv6 router solicitations, so that the host gets its lost routes back immediately; routers
- * advertise them unasked only every few minutes.
+ * Sends IPv6 router solicitations, so that the host immediately regains routes that it learned from
+ * router advertisements. Unsolicited advertisements come only every few minutes.
  */
 public final class RouterSolicitations {
   private static final Logger LOG = LoggerFactory.getLogger(RouterSolicitations.class);
@@ -47,10 +47,10 @@ public final class RouterSolicitations {
 
   private RouterSolicitations() {}
 
-  /** Makes the uplinks accept router advertisements again, and solicits one on each. */
+  /** Makes the host's uplinks accept router advertisements again, and solicits one on each. */
   public static void restoreRoutes() {
     try {
-      Links host = Links.read(0);
+      Links host = Links.read(0); // PID 0: this thread's network namespace
       for (String device : HostIpv6.restoreAcceptRa()) {
         if (host.named(device).filter(RouterSolicitations::send).isEmpty()) {
           LOG.debug("no router solicitation on {}", device);

@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which nodes' packets reach the UDP port of the WireGuard {@code Tunnel}. An nftables
- * rule after all firewalls counts the probes and drops them. So this works with or without a
- * tunnel, and an existing tunnel never sees the probes.
+ * Finds out which nodes' packets reach the UDP port of the WireGuard tunnel. An nftables rule after
+ * all firewalls counts the probes and drops them, so no tunnel is needed, and none ever sees them.
  */
 final class TunnelProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelProbes.class);
@@ -49,6 +48,7 @@ final class TunnelProbes implements AutoCloseable {
 
   /** Starts counting the probes of other nodes. */
   void listen() throws InterruptedException {
+    // "@th,OFFSET,BITS" reads the UDP packet: MAGIC is at bit 64, the sender's number at 96.
     Ruleset.Builder rules = new Ruleset.Builder();
     rules.chain("senders");
     for (Peer peer : others) {

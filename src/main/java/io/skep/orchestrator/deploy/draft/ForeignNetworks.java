@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds Docker Engine networks, such as a Compose project's, that use the subnet of a new network.
- * No task of the new network could start on their nodes.
+ * Finds Docker Engine networks, such as a Compose project's, that use the subnet of a network in a
+ * planned deployment (draft). No task of the new network could start on their nodes.
  */
 record ForeignNetworks(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {

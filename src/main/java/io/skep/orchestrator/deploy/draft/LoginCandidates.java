@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the registry logins to try for each service of a planned deployment. */
+/** Lists the registry credentials ("logins") to try for each service of a planned deployment. */
 public final class LoginCandidates {
-  /** The preferred login, and the fallbacks to try if the registry rejects it. */
+  /** The preferred login, and the fallbacks if the registry rejects it; all encrypted (sealed). */
   public record Ranking(@Nullable Sealed preferred, List<Sealed> fallbacks) {}
 
   private final Draft draft;
@@ -34,7 +34,7 @@ public final class LoginCandidates {
             .orElse(List.of());
   }
 
-  /** Ranks the logins for a step that gives its service a spec. */
+  /** Ranks the logins for a step that creates or updates a service. */
   public Ranking rank(ServiceStep step) {
     Version to = requireNonNull(step.to());
     String image = to.spec().image();
@@ -58,8 +58,8 @@ public final class LoginCandidates {
 
   /**
    * Returns the same-registry logins of the other services that the undone deployment changed. A
-   * pruned service has missed all login renewals, and may use these because the author of the undo
-   * deploys all those services.
+   * service that was removed has missed all login renewals. It may use these, because the author of
+   * the undo deploys all those services.
    */
   private List<Sealed> siblingLogins(String image) {
     return undone.stream()

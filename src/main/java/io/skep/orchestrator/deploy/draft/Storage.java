@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A volume or a host path that a service mounts, and that a node can check for.
+ * A volume or a host path that a service mounts, and that a node can check for. (The type {@link
+ * LogDriver} also describes volume drivers.)
  *
  * @param autoCreated whether a node creates it if it is missing
  * @param local whether it may be on the disk of a single node, and hold a service's data
@@ -42,10 +43,10 @@ record Storage(String source, String target, boolean writable, boolean autoCreat
       return Stream.empty();
     }
     Optional<VolumeOptions> options = Optional.ofNullable(mount.volumeOptions());
-    Optional<LogDriver> driver = options.map(VolumeOptions::driverConfig);
+    Optional<LogDriver> driver = options.map(VolumeOptions::driverConfig); // also for volumes
     Map<String, String> settings = driver.map(LogDriver::options).orElse(Map.of());
     boolean isLocal = LocalVolumes.isLocal(driver.map(LogDriver::name).orElse(null), settings);
-    // Only an external volume lacks the label of its stack.
+    // A stack's own volumes have its label; only those declared external lack it.
     boolean isOwn =
         options.map(VolumeOptions::labels).orElse(Map.of()).containsKey(StackSpec.NAMESPACE);
     return Stream.concat(
@@ -65,7 +66,7 @@ record Storage(String source, String target, boolean writable, boolean autoCreat
         : Stream.empty();
   }
 
-  /** Returns the storage that the step starts mounting, or starts writing to. */
+  /** Returns the storage that a deployment's step starts mounting, or starts writing to. */
   static List<Storage> newIn(ServiceStep step) {
     ServiceStep.Version from = step.from();
     ServiceStep.Version to = step.to();

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks that the Compose containers which an undo would restart, and their data, still exist. */
+/**
+ * Checks the undo of a takeover, a deployment that replaced a Compose project: the containers that
+ * the undo would restart, and their data, must still exist. A slot is one replica of a service.
+ */
 final class UndoneTakeOver {
   private UndoneTakeOver() {}
 
@@ -54,10 +57,7 @@ final class UndoneTakeOver {
         Stream.concat(undo.problems().stream(), withoutData).toList());
   }
 
-  /**
-   * Returns why the container would start without its data. Only the slots that replaced containers
-   * count, not those added by later scaling.
-   */
+  /** Only the slots that replaced containers count, not those added by later scaling. */
   private static Optional<String> missingDataReason(
       LocalData data, ContainerStep step, List<ContainerStep> all) {
     long containers = all.stream().filter(it -> it.service().equals(step.service())).count();
