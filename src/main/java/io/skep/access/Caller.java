@@ -11,7 +11,6 @@ import io.skep.model.Principal;
 public record Caller(Principal principal, Role role) {
   /** The caller's relation to the swarm. */
   public enum Role {
-    /** Presented no certificate. */
     UNAUTHENTICATED,
     /** Has a certificate, but its node was removed from the swarm or is unknown. */
     UNKNOWN_NODE,

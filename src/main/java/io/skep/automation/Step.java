@@ -9,7 +9,7 @@ import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 
 /**
- * An action that a {@link ControlLoop} (autoscaler or image tracker) has its driver execute.
+ * An action that a {@link ControlLoop} (autoscaler or image tracker) returns for its caller to run.
  *
  * @param <Q> a request to an external system, such as a registry
  */
@@ -20,11 +20,7 @@ public sealed interface Step<Q> {
   /** Cancel a request that is in flight. */
   record Cancel<Q>(Q request) implements Step<Q> {}
 
-  /**
-   * Send the command, which is refused if the service has changed in the meantime.
-   *
-   * @param reason the text that the log records as the command's cause
-   */
+  /** Send the command, which fails if the service has changed. The log records the reason. */
   record Change<Q>(ServiceId id, ServiceCommand command, String reason) implements Step<Q> {
     /** Returns the change of a service from its revision in this view to another spec. */
     static <Q> Change<Q> to(
@@ -33,11 +29,12 @@ public sealed interface Step<Q> {
       return new Change<>(
           id,
           new ServiceCommand.ChangeAutomatically(
+              // desiredIndex() is the log index of the last spec change.
               kind, spec, entry.value().revision(), entry.desiredIndex(), reason),
           reason);
     }
   }
 
-  /** Record the problem in the log. */
+  /** Record the problem in the event log. */
   record Report<Q>(AutomationProblem problem) implements Step<Q> {}
 }

@@ -113,9 +113,10 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
    * snapshot are then stored beyond the journal's last index.
    */
   TemporaryJournal read(Path workDir) throws IOException, ForgedException {
+    // Without trusted keys, this proves only that the file is complete and undamaged.
     Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
     file.verifyName(verified);
-    long last = verified.checkpoint().size();
+    long last = verified.checkpoint().size(); // One Merkle leaf for each event.
     TemporaryJournal journal = TemporaryJournal.create(workDir, last);
     try {
       List<CopiedEvent> later =
@@ -156,10 +157,8 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
   }
 
   /**
-   * Converts an exported event to the journal's form.
-   *
-   * @param termCount a counter that gives term-opening events the sequence numbers that exports
-   *     omit
+   * Converts an exported event to the journal's form. {@code termCount} counts the events that open
+   * a Raft term, to give them the sequence numbers that exports omit.
    */
   private CopiedEvent toJournalEvent(ExportedEvent exported, long[] termCount) {
     EventRecord event = exported.event();
@@ -178,6 +177,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
           payload,
           cipher);
     }
+    // An erased event has no payload; its record's payload() is the SHA-256 of the lost one.
     return new CopiedEvent(
         event.index(),
         event.term(),

@@ -19,18 +19,15 @@ import java.util.List;
  * Copies events to a new journal, then reads both and compares every event.
  *
  * @param until the index of the last event to copy
- * @param from decrypts the source's payloads
- * @param to encrypts the target's payloads; the same instance if the key stays
+ * @param to the same instance as the source's cipher if the key stays
  */
 public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Progress progress) {
 
-  /** Receives frequent progress reports. */
   public interface Progress {
-    /** Reports that {@code events} of {@code total} events were copied, or compared. */
+    /** Called frequently: {@code events} of {@code total} events were copied, or compared. */
     void report(Step step, long events, long total);
   }
 
-  /** The two phases of a copy. */
   public enum Step {
     COPIED("copied"),
     VERIFIED("verified");
@@ -47,12 +44,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
     }
   }
 
-  /**
-   * The result of a copy.
-   *
-   * @param events the index of the target's last event
-   * @param root the root of the Merkle tree over the events that were copied
-   */
+  /** The index of the last copied event, and the root of the Merkle tree over all events. */
   public record Copied(long events, Hash root) {}
 
   /**
@@ -116,9 +108,8 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   }
 
   /**
-   * The event's leaf in the Merkle tree over the log.
-   *
-   * @throws EventUnreadableException if the key is wrong or the bytes were changed
+   * Returns the event's leaf in the Merkle tree over the log. Throws {@link
+   * EventUnreadableException} if the key is wrong or the bytes were changed.
    */
   private static Hash leaf(CopiedEvent event, PayloadCipher cipher) {
     return Hash.leaf(
@@ -136,7 +127,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
 
   private static String digest(CopiedEvent event, PayloadCipher cipher) {
     if (event.opensTerm()) {
-      // Each kind of journal encodes this event differently, so only the node's name is hashed.
+      // Journals encode the first event of a Raft term differently, so hash only the node name.
       return EventRecord.digest(
           TermOpened.read(event.sealed()).node().getBytes(StandardCharsets.UTF_8));
     }

@@ -35,7 +35,8 @@ import java.util.Optional;
  * @param last the last event that was replayed
  * @param sequenceNumbers the last sequence number of each entity that still exists
  * @param snapshotEvents the events that hold the snapshot of the state at the end of the archive,
- *     if they were logged after {@code last} and so must be written again; otherwise empty
+ *     if they were logged after the last replayed event and so must be written again; otherwise
+ *     empty
  */
 record PastSwarm(
     CopiedEvent last,
@@ -45,10 +46,8 @@ record PastSwarm(
   private static final EventSerializer SERIALIZER = new EventSerializer();
 
   /**
-   * Returns the index of the last event up to a moment.
-   *
-   * @param moment the index of an event, or a time
-   * @throws StartupException if the moment is not in the log
+   * Returns the index of the last event up to a moment, which is an event's index or a time. Throws
+   * {@link StartupException} if the moment is not in the log.
    */
   static long indexOf(String moment, EventSource events, PayloadCipher cipher) {
     long index =
@@ -74,9 +73,8 @@ record PastSwarm(
   }
 
   /**
-   * Replays the events up to an index, starting from the archive's snapshot if there is one.
-   *
-   * @throws StartupException if there was no swarm then, or the event is in the archive
+   * Replays the events up to an index, starting from the archive's snapshot if there is one. Throws
+   * {@link StartupException} if there was no swarm then, or the event is in the archive.
    */
   static PastSwarm at(long index, EventSource events, PayloadCipher cipher) {
     long archived = events.start().index();
@@ -125,7 +123,6 @@ record PastSwarm(
     return new PastSwarm(last, view, sequenceNumbers, snapshotEvents);
   }
 
-  /** The cluster object, which holds the swarm's spec and CA. */
   Cluster cluster() {
     Versioned<Cluster> cluster = view.cluster();
     if (cluster == null) {
@@ -135,9 +132,9 @@ record PastSwarm(
   }
 
   /**
-   * Returns the events in which history retention recorded the state that pruned events had built.
-   *
-   * @throws StartupException if there are none up to the index, so that the state then is unknown
+   * Returns the events in which history retention saved the state that erased events had built.
+   * Throws {@link StartupException} if there are none up to the index, as the state is then
+   * unknown.
    */
   private static List<StoredEvent> retentionEvents(
       String entity, long index, EventSource events, PayloadCipher cipher) {
@@ -191,7 +188,7 @@ record PastSwarm(
     }
   }
 
-  /** Adds the swarm's clock offset as of the last event to the metadata of new events. */
+  /** Adds the offset by which the swarm has corrected clock jumps to a new event's metadata. */
   Meta withClockOffset(Meta meta) {
     long offset = view().clockOffset();
     return meta.withTime(meta.time(), offset == 0 ? null : offset);

@@ -19,18 +19,12 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * The swarm state, keys and events in a manager's data directory, read without its daemon.
- *
- * @param folder the swarm's directory within the data directory
- */
+/** The swarm state, keys and events in a manager's data directory, read without its daemon. */
 public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements RestoreSource {
 
   /**
-   * Reads the files of a manager.
-   *
-   * @param unlockKey prompts for the key if the swarm is locked
-   * @throws StartupException if the directory belongs to no manager, or the unlock key is wrong
+   * Reads a manager's files, and asks for the unlock key if the swarm is locked. Throws {@link
+   * StartupException} if the directory belongs to no manager, or the key is wrong.
    */
   static StoredSwarm open(Path dataDir, Supplier<String> unlockKey) {
     Path folder = dataDir.resolve("swarm");

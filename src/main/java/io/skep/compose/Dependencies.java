@@ -74,7 +74,7 @@ final class Dependencies {
         : all.entries().stream().map(entry -> edge(service, entry));
   }
 
-  /** The edges implied by links, and by shared namespaces or volumes, which also restart. */
+  /** The edges implied by links, and by shared namespaces or volumes (with restart: true). */
   private Stream<Edge> impliedEdges(Value service) {
     if (!project.isCompose()) {
       return Stream.empty();

@@ -105,6 +105,7 @@ final class NetworkDeclarations {
           .filter(Value::isSet)
           .forEach(gateway -> gateway.report(KnownDifference.GATEWAY));
     }
+    // Scope, ingress, checkDuplicate, configOnly and configFrom stay unset.
     return new NetworkRequest(
         project.networkName(network),
         driver(network.get("driver")),
@@ -135,7 +136,7 @@ final class NetworkDeclarations {
     return driver.textOr("overlay");
   }
 
-  /** Drops bridge options, and refuses those that restrict traffic: an overlay would not. */
+  /** Drops bridge options. Refuses those that restrict traffic, as an overlay would ignore them. */
   private Map<String, String> options(Value options) {
     Map<String, String> driverOptions = options.mapping();
     for (Value option : options.entries()) {

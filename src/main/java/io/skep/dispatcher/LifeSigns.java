@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 /**
  * What the leader knows about the liveness of nodes besides their heartbeats.
  *
- * @param unreachable the nodes whose daemons gossip or a probe cannot reach
+ * @param unreachable the nodes whose Skep daemons cannot be reached by gossip or by a probe
  * @param hostAnswers whether the host of a node has answered a recent probe
- * @param onlyDaemonGone whether the host answers and the node has no session
+ * @param onlyDaemonGone whether the host answers, but its Skep daemon has no session
  * @param rebooted whether the host answers but has lost its tasks; {@code hostAnswers} and {@code
  *     onlyDaemonGone} are then false
  */

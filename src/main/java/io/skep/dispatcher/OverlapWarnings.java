@@ -14,7 +14,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs a warning when events make a network's subnet overlap a route of a node. */
+/** Logs a warning when events make a network's subnet overlap a host route that a node reports. */
 final class OverlapWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(OverlapWarnings.class);
 

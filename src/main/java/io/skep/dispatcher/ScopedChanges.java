@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 
 /**
  * Splits a change of the network state into one update per node, with only what that node needs
- * according to {@link NetworkScopes}. It compares a changed object once for each node that needs
- * it, and a network's other objects only for a node that enters or leaves that network.
+ * according to {@link NetworkScopes}; in a "large" swarm, that is not all peers and networks. It
+ * compares a changed object once for each node that needs it, and a network's other objects only
+ * for a node that enters or leaves that network (gets its first or loses its last task there).
  */
 final class ScopedChanges {
   private final NetworkScopes before;
@@ -40,7 +41,7 @@ final class ScopedChanges {
   /** The (node, network) pairs in which the node has entered or left the network. */
   private final Set<List<String>> membershipChanges = new HashSet<>();
 
-  /** The changed networks that any node may know or need. */
+  /** The changed networks that are sent to every node. */
   private final Map<String, OverlayNetwork> networksForAll = new LinkedHashMap<>();
 
   /** Per node, the networks that it may have started to need. */
@@ -59,12 +60,7 @@ final class ScopedChanges {
     this.everyNode = everyNode;
   }
 
-  /**
-   * Returns the update for each node for which something has changed.
-   *
-   * @param after the scopes with the changes applied
-   * @param everyNode the IDs of all nodes, for objects that every node needs
-   */
+  /** Returns the update for each node for which something has changed. */
   static Map<String, NetworkUpdate> byNode(
       NetworkScopes before,
       NetworkScopes after,
@@ -139,7 +135,7 @@ final class ScopedChanges {
     return dirtyPeers.computeIfAbsent(node, key -> new HashSet<>());
   }
 
-  /** Marks the contents of each network that the task's node is in only in {@code inside}. */
+  /** Marks the contents of each network that the task's node has entered or left. */
   private void markNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
     for (String network : task.addresses().keySet()) {
       if (!other.isIn(task.node(), network)
@@ -174,7 +170,7 @@ final class ScopedChanges {
       compare(id, before.taskFor(node, id), after.taskFor(node, id), tasks, removed);
     }
     return new NetworkUpdate(
-        changes.version(),
+        changes.version(), // The flags say: not the complete state, and no more parts follow.
         false,
         false,
         changes.port(),

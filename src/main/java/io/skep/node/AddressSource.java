@@ -29,7 +29,6 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
   /** An IP address that the operator has given; it is never replaced. */
   public static final AddressSource FIXED = new AddressSource(Kind.FIXED, "", "", List.of());
 
-  /** An address that the node has chosen itself. */
   public static final AddressSource DETECTED = new AddressSource(Kind.DETECTED, "", "", List.of());
 
   /** Given as an IP address, given as an interface name, or detected. Stored by name. */

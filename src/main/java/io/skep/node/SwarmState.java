@@ -113,7 +113,6 @@ public record SwarmState(
     return listenAddress.substring(0, listenAddress.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
   }
 
-  /** The control port to listen on. */
   public int listenPort() {
     return Integer.parseInt(listenAddress.substring(listenAddress.lastIndexOf(':') + 1));
   }
@@ -187,12 +186,10 @@ public record SwarmState(
         dataPathAddress);
   }
 
-  /** The address of the Raft server, with the port. */
   public String raft() {
     return new AdvertiseAddress.HostPort(advertiseAddress, raftPort).toString();
   }
 
-  /** The advertised address of the control port, with the port. */
   public String advertised() {
     return new AdvertiseAddress.HostPort(advertiseAddress, advertisePort).toString();
   }
@@ -202,7 +199,6 @@ public record SwarmState(
     return read(swarm, FILE);
   }
 
-  /** Whether this directory has the state of a swarm that was created or joined. */
   public static boolean existsIn(Path swarm) {
     return Files.exists(swarm.resolve(FILE));
   }

@@ -32,7 +32,6 @@ public final class DryRunSwarm {
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
   public interface Listener {
-    /** Called after each event, with the swarm's state before and after it. */
     void onEvent(SwarmView before, SwarmView after, LoggedEvent event);
   }
 
@@ -57,7 +56,7 @@ public final class DryRunSwarm {
     listener.onEvent(before, view, next);
   }
 
-  /** Executes a task or service command in the name of a planner, and ignores other kinds. */
+  /** Executes a task or service command as the named system component, and ignores other kinds. */
   public void execute(PlannedCommand command, String planner, Instant now) {
     Meta meta = new Meta(now, Principal.system(planner), Cause.event(command.cause()));
     switch (command) {

@@ -40,6 +40,7 @@ public final class JobRuns {
    */
   public static boolean isSuperseded(Service service, Task task) {
     Automatic lastAutomatic = service.automation().automatic();
+    // since() is the first revision of the current series of scheduled runs.
     long lastUserRevision =
         lastAutomatic != null && lastAutomatic.kind() == Automatic.Kind.RUN
             ? lastAutomatic.since() - 1

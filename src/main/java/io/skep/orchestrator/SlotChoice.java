@@ -19,8 +19,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Chooses the slots that a replicated service keeps or fills when it is scaled. Slots with data in
- * a local volume, or in a cluster volume of a group, come first, whether they run or not.
+ * Chooses the slots (replica numbers) that a replicated service keeps or fills when it is scaled.
+ * Slots that own data come first, whether they run or not. The data is in a local volume (whose
+ * node is its "home"), or in a cluster volume that the slot (its "keeper") picked from a volume
+ * group.
  *
  * @param dataLastUsed for each slot number with data, the log index at which the data were last
  *     used
@@ -87,13 +89,13 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
     return kept;
   }
 
-  /** Matters because an update that lowers the replicas does so while promoted canaries serve. */
+  /** Such slots are kept, as an update may scale down while its promoted canary tasks serve. */
   private boolean hasPromotedCanary(SlotTasks slot) {
     return !service.hasSettled()
         && slot.desiredTasks().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
-  /** Selects free slots to fill: most recently used data first, then stopped, then the lowest. */
+  /** Selects free slots to fill: by most recently used data, then stopped ones, then by number. */
   SortedSet<Long> selectToFill(Set<Long> taken, List<Long> stopped, long desiredSlots) {
     SortedSet<Long> added = new TreeSet<>();
     dataLastUsed.entrySet().stream()

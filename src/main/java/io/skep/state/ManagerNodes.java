@@ -18,7 +18,7 @@ final class ManagerNodes {
     view.nodes().keySet().forEach(id -> refresh(view, id));
   }
 
-  /** Updates the index from the view after these events. Must be called by a single thread. */
+  /** Updates the index from the swarm's state after these events. Only one thread may call it. */
   void update(SwarmView view, List<LoggedEvent> events) {
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof NodeEvent) {

@@ -32,7 +32,7 @@ public final class SickNodes {
     this.view = view;
   }
 
-  /** Whether tasks with these specs need the networks of the swarm. */
+  /** Whether tasks with these specs need overlay networks or the routing mesh. */
   public static boolean usesNetworks(@Nullable TaskSpec spec, @Nullable EndpointSpec endpoint) {
     List<?> networks = spec == null ? null : spec.networks();
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();

@@ -13,9 +13,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A pool of channels (see {@link ControlSocket}) to one manager. Each carries one request at a time
- * and has a thread that reads continuously, so that no request is sent on a channel that the
- * manager has closed. Requests are never retried. Thread-safe.
+ * A pool of channels (TLS connections with length-prefixed messages) to one manager. Each carries
+ * one request at a time and has a thread that reads continuously, so that no request is sent on a
+ * channel that the manager has closed. Requests are never retried. Thread-safe.
  */
 final class ChannelPool {
   /** A request up to this size fits into an idle socket's buffer, so writing it cannot block. */

@@ -48,11 +48,7 @@ public final class JoinClient {
     this.settings = settings;
   }
 
-  /**
-   * The data that this machine sends to join; see {@link NodeJoinRequest}.
-   *
-   * @param token as the operator entered it
-   */
+  /** What this machine sends to join. {@code control} is the host and port of its control port. */
   public record Applicant(
       String token,
       @Nullable String availability,
@@ -76,18 +72,13 @@ public final class JoinClient {
       return result.minimalCompletionStage();
     }
 
-    /** Cancels the attempt. The result fails unless it is already complete. */
     public void cancel() {
       cancelled.set(true);
       result.completeExceptionally(new ControlException(503, "the attempt to join was cancelled"));
     }
   }
 
-  /**
-   * Starts to join.
-   *
-   * @param remotes control addresses of managers; the default port is 2377
-   */
+  /** Starts to join. {@code remotes} are managers' addresses; the default port is 2377. */
   public Attempt<JoinedNode> start(Applicant applicant, List<String> remotes) {
     return start(
         applicant.token(),

@@ -26,15 +26,14 @@ public final class WhatIf {
   }
 
   /**
-   * Runs the analysis, which can be slow.
-   *
-   * @throws TooManyEventsException if the period has more events than {@link Limit#WHAT_IF_EVENTS},
-   *     or a replay twice as many
+   * Runs the analysis, which can be slow. Throws {@link TooManyEventsException} if the period has
+   * more events than {@link Limit#WHAT_IF_EVENTS}, or a replay twice as many.
    */
   public static Report analyze(
       RecordedPeriod period, Changes changes, Limits limits, Progress progress) {
     int passes = changes.isEmpty() ? 2 : 3;
     Names names = new Names();
+    // The literals are the number of the pass, and the multiple of the event limit that it may use.
     PassProgress readProgress = new PassProgress(progress, 0, passes, period, limits, 1);
     Recording recording = Recording.of(period, names, readProgress);
     RunStatistics recorded = recording.statistics();
@@ -46,6 +45,7 @@ public final class WhatIf {
             recording.lifecycles(),
             names,
             new PassProgress(progress, 1, passes, period, limits, 2));
+    // How closely the unchanged replay reproduces the recorded history.
     Report.Fidelity fidelity = new Comparison(recorded, baseline, names).fidelity();
     if (changes.isEmpty()) {
       return report(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the request with which the engine creates a task's container. Blocks. */
+/** Builds the request with which Docker Engine creates a task's container. Blocks. */
 record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets) {
   /** Expands the spec's templates, and creates the API socket, secrets and configs to mount. */
   ContainerRequest build(AssignedTask task) {
@@ -47,7 +47,7 @@ record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets)
               && unexpanded.stream().anyMatch(it -> it.isImage() && source.equals(it.source()));
       if (mount.isImage() && !isAuthorized) {
         var _ =
-            engine.runnableImage(
+            engine.runnableImage( // throws if the image must not be used
                 PinnedImage.of(source).isPresent() ? source.replaceFirst("@.*", "") : source);
       }
     }

@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
  */
 record VolumeContainers(Engine engine, NodeVolumes volumes) {
 
-  /** Creates a container, after passing its request through a function that adds the mounts. */
   interface ContainerCreator {
     StepResult create(UnaryOperator<ContainerRequest> addMounts);
   }

@@ -58,7 +58,6 @@ public final class WaitMessages {
     return Optional.ofNullable(task.spec().containerSpec()).map(ContainerSpec::healthcheck);
   }
 
-  /** Returns the text as one line of limited length. */
   public static String toSingleLine(String text) {
     String line = PlainText.line(text.strip());
     return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "...";

@@ -14,7 +14,7 @@ final class ContentReceiver implements AutoCloseable {
   /** The disk space that a new inode is assumed to take. */
   static final int INODE_BYTES = 4096;
 
-  /** Free space is checked after this many bytes, which is less than the smallest reserve. */
+  /** Free space is checked after this many bytes, which is less than any disk's reserve. */
   private static final long SPACE_CHECK_BYTES = 1 << 20;
 
   /** Writeback starts after this many bytes of a file, so that disk and network work together. */
@@ -33,7 +33,7 @@ final class ContentReceiver implements AutoCloseable {
     this.mayChange = mayChange;
   }
 
-  /** Throws if changes are not allowed, or if space is needed and only the reserve is left. */
+  /** Throws if only comparing, or if space is needed and only the engine's reserve is left. */
   void beforeChange(long neededBytes) throws FileException {
     if (!mayChange) {
       throw new FileException("it has changed since the last pass");
@@ -50,7 +50,7 @@ final class ContentReceiver implements AutoCloseable {
     }
   }
 
-  /** Receives a regular file: all steps from {@link Step#OPEN} to {@link Step#CLOSE}. */
+  /** Receives a regular file: all messages from {@link Step#OPEN} to {@link Step#CLOSE}. */
   void receiveFile(Directory directory, String name, boolean isNew) throws IOException {
     if (isNew) {
       beforeChange(INODE_BYTES);

@@ -17,10 +17,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the events that the engine has buffered since it started, oldest first.
- *
- * <p>The engine sends them immediately, but ends the response only when its own clock has passed
- * the request's {@code until}. So a response also counts as complete after a timeout.
+ * Reads the events that Docker Engine has buffered since it started, oldest first. The engine sends
+ * them immediately, but ends the response only when its own clock has passed the request's {@code
+ * until}. So a response also counts as complete after a timeout.
  */
 final class PastEvents {
   /** The size of the engine's event buffer. */
@@ -53,7 +52,9 @@ final class PastEvents {
     return read(SINCE_BEGINNING.and("until", until).and("filters", filters));
   }
 
-  /** Returns all events, even future-dated ones. Ends early only if the buffer is full. */
+  /**
+   * Returns all events, even future-dated ones. Waits for the timeout unless the buffer is full.
+   */
   List<JsonNode> all() {
     return read(SINCE_BEGINNING);
   }

@@ -4,11 +4,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects a part of a container's output.
+ * Selects a part of a container's output, like the options of {@code docker logs}.
  *
- * @param follow whether to continue until the container ends
  * @param tail number of lines to return from the end, -1 for all
- * @param details whether each piece starts with the attributes that the log driver stores with it
  * @param tty whether the container has a TTY, so that its output is a single raw stream
  */
 public record LogRequest(

@@ -12,8 +12,8 @@ import java.util.OptionalInt;
  * Derives the MTUs of overlay networks. As in Docker, a network's MTU option is the MTU between the
  * hosts, and containers get that minus the encapsulation overhead.
  *
- * @param hostMtu the smallest MTU of the nodes' interfaces; 0 while the swarm still uses the data
- *     format of a release that did not record it
+ * @param hostMtu the smallest MTU of the nodes' interfaces; 0 while the swarm still uses the
+ *     storage format of an older Skep release, which did not record it
  * @param ipv6 whether the nodes reach each other over IPv6
  */
 public record PacketSizes(int hostMtu, boolean ipv6) {
@@ -114,8 +114,8 @@ public record PacketSizes(int hostMtu, boolean ipv6) {
   }
 
   /**
-   * Returns the MTU option of a network created before data format 4, when the option meant the
-   * containers' MTU. Empty for other networks.
+   * Returns the MTU option of a network that an older Skep release created (its {@code hostMtu} is
+   * 0), when the option meant the containers' MTU. Empty for other networks.
    */
   private static OptionalInt legacyContainerMtu(OverlayNetwork network) {
     String option = network.options().getOrDefault(NetworkMtu.OPTION, "");

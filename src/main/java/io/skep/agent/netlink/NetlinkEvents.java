@@ -76,7 +76,7 @@ public final class NetlinkEvents implements Closeable {
           RTNLGRP_IPV6_NETCONF);
   private static final int NFTABLES_GROUPS = groupMask(NFNLGRP_NFTABLES);
 
-  /** Is notified of all changes, including those that this process makes. */
+  /** Is also notified of the changes that this process makes. */
   public interface Listener {
     /** A device was added, changed or deleted. The argument has no addresses. */
     void onLinkChange(Link device, boolean deleted);
@@ -127,7 +127,7 @@ public final class NetlinkEvents implements Closeable {
   }
 
   private static Netlink subscribe(int protocol, int groups) throws IOException {
-    Netlink socket = Netlink.open(0, protocol);
+    Netlink socket = Netlink.open(0, protocol); // 0: this thread's namespace
     byte[] address =
         NetlinkRequest.header(SOCKADDR_NL_BYTES)
             .putShort((short) Netlink.AF_NETLINK)

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class LogStreams {
   private static final Logger LOG = LoggerFactory.getLogger(LogStreams.class);
 
-  /** For a log without output, because an idle connection would be closed. */
+  /** Keep-alives are sent while a log has no output, because an idle connection would be closed. */
   private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
   /** Per session. A client that reads the logs of many tasks uses one stream for each. */

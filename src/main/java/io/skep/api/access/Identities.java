@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates clients and looks up their rights. Thread-safe. */
+/**
+ * Authenticates API clients and looks up their rights. Access control is on once the policy has a
+ * CA. Thread-safe.
+ */
 public final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
   private static final String BEARER = "Bearer ";
@@ -38,15 +41,12 @@ public final class Identities {
 
   private final SwarmLifecycle lifecycle;
   private final Sessions sessions;
+
+  /** Exists if access control is on. Read while a locked or starting manager lacks the policy. */
   private final Path enabledMarker;
+
   private final Map<Principal, String> taskRoles = new ConcurrentHashMap<>();
 
-  /**
-   * Creates the authenticator.
-   *
-   * @param enabledMarker a file whose existence means that access control is on; needed while the
-   *     manager is locked or still replaying its log, and so does not know the policy
-   */
   public Identities(SwarmLifecycle lifecycle, Sessions sessions, Path enabledMarker) {
     this.lifecycle = lifecycle;
     this.sessions = sessions;
@@ -92,7 +92,7 @@ public final class Identities {
 
   /**
    * Whether the client is an admin regardless of the policy. While access control is off, all
-   * clients of the socket and of the plain TCP port are.
+   * clients of the unix socket (kind "user") and of the plain TCP port (kind "tcp") are.
    */
   boolean isTrusted(Principal client) {
     return isOwner(client)
@@ -117,7 +117,7 @@ public final class Identities {
                     .toList());
   }
 
-  /** Returns the client's identity, by token before certificate; empty if it is not valid. */
+  /** Returns the client's identity from its token, else its certificate; empty if not valid. */
   Optional<Principal> authenticate(ApiPeer peer, Headers headers) {
     Optional<String> token = tokenFingerprint(headers);
     if (token.isPresent()) {
@@ -134,6 +134,7 @@ public final class Identities {
           ? Optional.empty()
           : findHolder("certificate", Tokens.fingerprint(certificate));
     }
+    // A container's socket acts with the credential that the container was created with.
     if (!peer.credential().isEmpty()) {
       return sessions
           .find(peer.credential())

@@ -28,14 +28,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies the TLS context for a manager's API; empty while access control is off. The certificate
- * is reissued, or read again from the configured files, every hour.
+ * Supplies the TLS context for a manager's API; empty while access control is off, as there is no
+ * API CA then. The certificate is reissued, or read again from the configured files, every hour.
  */
 public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificate.class);
   private static final Duration RENEWAL_INTERVAL = Duration.ofHours(1);
   private static final Duration VALIDITY = Duration.ofDays(90);
 
+  // The event AccessEnabled holds the CA's certificate and encrypted key.
   private record CachedContext(AccessEnabled ca, Instant time, SSLContext context) {}
 
   private @Nullable CachedContext cached;

@@ -1,4 +1,4 @@
-/** The route that sends a backup. */
+/** The API route that streams a backup of the swarm to the client. */
 @NullMarked
 package io.skep.api.backup;
 

@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Rejects requests of Docker Compose that would change a stack. Compose may only create, stop and
- * remove the one-off container of {@code docker compose run}. Methods block.
+ * Rejects requests of Docker Compose that would change a Skep stack of the project's name. Compose
+ * may only create, stop and remove the one-off container of {@code docker compose run}. Blocks.
  */
 record ProjectChanges(
     EngineProxy engine,
@@ -74,7 +74,7 @@ record ProjectChanges(
               filter()
                   .value(ComposeLabels.NETWORK)
                   .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
-      // Only Compose 1 gets here; ProjectList answers later versions.
+      // Only Compose v1 gets here; ProjectList answers this request for later versions.
       case "GET /containers/json" ->
           refuse(ComposeChange.LIST_BY_COMPOSE_1, filter().value(ComposeLabels.PROJECT));
       case "GET /images/json" ->
@@ -111,7 +111,7 @@ record ProjectChanges(
     };
   }
 
-  /** Returns the Compose project of a local network that has the same name as a swarm network. */
+  /** Returns the Compose project of a local bridge network with the name of a swarm network. */
   private Optional<String> projectOfReplacedBridge(String name) {
     return Optional.ofNullable(
             new LocalContainers(engine)

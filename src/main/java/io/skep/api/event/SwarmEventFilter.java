@@ -3,7 +3,7 @@ package io.skep.api.event;
 import java.util.List;
 import java.util.Map;
 
-/** Selects swarm events with the same filter rules as the engine. */
+/** Selects swarm events by the same rules as Docker Engine's {@code docker events --filter}. */
 record SwarmEventFilter(Map<String, List<String>> filters) {
 
   /** The filters that the engine matches against ID and name prefixes, for any type of event. */

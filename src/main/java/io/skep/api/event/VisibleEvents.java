@@ -33,7 +33,7 @@ record VisibleEvents(EventVisibility visibility) {
                 .withAttributes(ActorAttributes.dispatcher(BLOCKING_DISPATCHER)));
   }
 
-  /** Filters the engine's events, each a line of JSON. */
+  /** Filters the Docker Engine's events, each a line of JSON. */
   Source<ByteString, NotUsed> ofEngine(Source<ByteString, NotUsed> all) {
     return visibility.sight().isUnrestricted()
         ? all
@@ -64,6 +64,7 @@ record VisibleEvents(EventVisibility visibility) {
     };
   }
 
+  /** Whether the client may see events of this kind about objects with unknown (null) labels. */
   private boolean seesAll(Kind kind) {
     return visibility.sight().canSee(Topic.of(kind, null));
   }

@@ -54,7 +54,6 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
             });
   }
 
-  /** Returns the id of the container; empty if the task has none yet. */
   public static Optional<String> idOf(Task task) {
     return Optional.ofNullable(task.status().containerStatus())
         .map(ContainerStatus::containerId)
@@ -114,7 +113,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
                     .max(
                         Comparator.comparing(
                                 (TaskContainer each) ->
-                                    each.task.slot() == 0
+                                    each.task.slot() == 0 // Slot 0: a global service.
                                         && each.task.isRunning()
                                         && isLocal.test(each.node))
                             .thenComparing(SLOT_PREFERENCE)))

@@ -11,12 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes responses wait until this manager's view has caught up with the leader, so that clients can
- * read their own writes. Usually this takes milliseconds. If the view lags far behind, for example
- * because the disk is full, one response waits until the timeout; after that responses are sent
- * without waiting until the view has caught up.
- *
- * <p>Thread-safe.
+ * Makes responses wait until this manager's view (the state built from the event log) has caught up
+ * with the leader, so that clients can read their own writes. Usually this takes milliseconds. If
+ * the view lags far behind, for example because the disk is full, one response waits until the
+ * timeout; after that responses are sent without waiting until the view has caught up. Thread-safe.
  */
 public final class ReadIndexWait {
   private static final Duration OWN_LOG_TIMEOUT = Duration.ofSeconds(30);
@@ -33,11 +31,10 @@ public final class ReadIndexWait {
   }
 
   /**
-   * Completes when the view has reached this index of the manager's own log. The limit is longer
-   * than in {@link #awaitIndex}: the events are already on this host, for example after a start,
-   * and a leader cannot forward the request to another manager.
-   *
-   * @return false if that takes too long
+   * Completes with true when the view has reached this index of the manager's own log, or with
+   * false on timeout. The timeout is longer than in {@link #awaitIndex}: the events are already on
+   * this host, for example after a start, and a leader cannot forward the request to another
+   * manager.
    */
   CompletionStage<Boolean> awaitOwnLog(long index) {
     return view.whenReached(index)
@@ -52,10 +49,8 @@ public final class ReadIndexWait {
   }
 
   /**
-   * Completes when a response that refers to the event at this index can be sent: the view includes
-   * it, or the timeout has passed. Fails if the view is closed first.
-   *
-   * @return whether the view includes the event
+   * Completes when a response that refers to the event at this index can be sent: with true once
+   * the view includes it, with false if the view lags too far. Fails if the view is closed first.
    */
   CompletionStage<Boolean> awaitIndex(long index) {
     if (view.current().index() >= index) {
@@ -81,7 +76,6 @@ public final class ReadIndexWait {
     return failure == null;
   }
 
-  /** Records that a response was sent although the view does not include this event. */
   private void recordExposed(long index) {
     exposedIndex.accumulateAndGet(index, Math::max);
   }

@@ -13,27 +13,17 @@ import java.util.stream.Stream;
 /** The retained part of the swarm's event log. May read from disk, so actors must not call it. */
 @FunctionalInterface
 public interface SwarmHistory extends StoredEvents {
-  /** Page size for reading all events. */
   int PAGE_SIZE = 1000;
 
-  /**
-   * Returns events after an index, in order.
-   *
-   * @param index 0 to start with the first event
-   * @param limit the maximum number of events, at least 1
-   * @return empty if there are no newer events
-   */
+  /** Returns up to {@code limit} (at least 1) events after an index, in order; 0 is the start. */
   List<LoggedEvent> after(long index, int limit);
 
-  /**
-   * Returns all events of one entity by its persistence id, oldest first and read lazily; empty if
-   * it never existed.
-   */
+  /** Lazily returns all events of one entity, oldest first; empty if it never existed. */
   default Stream<LoggedEvent> of(String persistenceId) {
     return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
-  /** The default omits terms, sequence numbers and stored types, which only the journal has. */
+  /** The default omits Raft terms, sequence numbers and stored types: only the journal has them. */
   @Override
   default List<StoredEvent> readAfter(long index, int limit) {
     return after(index, limit).stream()

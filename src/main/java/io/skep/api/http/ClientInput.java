@@ -46,9 +46,8 @@ final class ClientInput implements Duplex {
   }
 
   /**
-   * Runs work during which the connection's thread does not read.
-   *
-   * @param work receives a thread-safe check for whether the client has disconnected
+   * Runs work during which the connection's thread does not read. The work receives a thread-safe
+   * check for whether the client has disconnected.
    */
   ApiResponse withDisconnectCheck(Function<BooleanSupplier, ApiResponse> work) {
     DisconnectCheck check = new DisconnectCheck();

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards one request to the engine, and its response to the client.
+ * Forwards one request to the Docker Engine, and its response to the client.
  *
  * <p>The thread that reads from the client sends the request's body. A second thread runs this
  * object and forwards the response, so that an early or endless response does not wait for the
@@ -29,9 +29,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   /** How long to wait for the rest of a request's body after the response has ended. */
   private static final int REQUEST_BODY_GRACE_MILLIS = 1000;
 
-  /**
-   * The connection to the engine, its parsed input, and the function that adapts response heads.
-   */
+  /** The connection to the engine, its parsed input, and a rewriter for response heads. */
   record Server(Duplex duplex, MessageInput input, UnaryOperator<ResponseHead> adaptHead) {}
 
   private final RequestHead request;
@@ -39,16 +37,10 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   private final Duplex client;
   private final CompletableFuture<ConnectionUse> connectionUse = new CompletableFuture<>();
   private final CompletableFuture<Void> requestSent = new CompletableFuture<>();
-  private final CompletableFuture<Void> readerDone;
-  private final IncomingRequest incoming;
+  private final CompletableFuture<Void> readerDone; // The thread that reads the client has ended.
+  private final IncomingRequest incoming; // Is notified of the status before the client is.
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /**
-   * Creates an exchange that is not started yet.
-   *
-   * @param readerDone completes when the thread that reads from the client has ended
-   * @param incoming is notified of the status before the client is, and of how the response ended
-   */
   ProxyExchange(
       RequestHead request,
       Server server,
@@ -96,7 +88,6 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     server.duplex().close();
   }
 
-  /** Signals that the whole request has been forwarded. */
   void requestSent() {
     requestSent.complete(null);
   }
@@ -113,7 +104,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       server.duplex().close();
       client.close();
     } finally {
-      incoming.ended(0);
+      incoming.ended(0); // 0 means no response; listeners that were notified ignore it.
       connectionUse.complete(ConnectionUse.CLOSE);
       ended.complete(null);
       closeAsNeeded();

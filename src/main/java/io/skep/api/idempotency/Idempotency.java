@@ -13,10 +13,9 @@ import java.util.concurrent.ConcurrentMap;
 
 /**
  * Executes a request with an {@code Idempotency-Key} only once: if a client repeats it with the
- * same key, it gets the same response, even after a restart or from another leader.
- *
- * <p>Keys are shared by the whole swarm and expire after a configured time. This must run on the
- * leader. Only requests in progress are held in memory.
+ * same key, it gets the same response, even after a restart or from another leader. Keys are shared
+ * by the whole swarm and expire after a configured time. This must run on the leader. Only requests
+ * in progress are held in memory.
  */
 public final class Idempotency {
   static final String KEY_HEADER = "Idempotency-Key";

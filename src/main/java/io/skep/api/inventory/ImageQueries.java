@@ -33,7 +33,6 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
 
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(20);
 
-  /** A query and the node to send it to. */
   public record Asked(NodeId node, AgentQuestion question) {}
 
   /** An image transfer in progress; {@code done} and {@code total} are in bytes. */

@@ -60,7 +60,7 @@ final class NetworkAttachments {
    * The container of a request.
    *
    * @param key identifies it to the managers; its id unless it was created in a swarm network
-   * @param findSwarmNetwork its endpoints, by the names of their networks on the engine
+   * @param findSwarmNetwork by the names of their networks on the engine
    * @param endpointsFixed whether it runs or belongs to a task, so that its endpoints cannot change
    */
   private record Target(

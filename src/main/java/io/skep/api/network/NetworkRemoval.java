@@ -39,6 +39,7 @@ record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
             : network.value().containers().values().stream()
                 .filter(ContainerEndpoint::mayRun)
                 .toList();
+    // observed() is null until the node has first reported the container.
     boolean onlyNew = users.stream().allMatch(user -> user.observed() == null);
     return users.isEmpty() || polls >= (onlyNew ? MAX_POLLS_FOR_NEW : MAX_POLLS_FOR_RUNNING)
         ? CompletableFuture.allOf()

@@ -7,7 +7,7 @@ import io.skep.entity.service.Automatic;
 import io.skep.entity.service.Service;
 import io.skep.state.Versioned;
 
-/** Maps the object version that a client sends with an update to a revision of the service. */
+/** Maps the {@code Version.Index} that a client sends with an update to a revision of the spec. */
 final class ServiceVersions {
   private ServiceVersions() {}
 
@@ -20,6 +20,7 @@ final class ServiceVersions {
     long version = text.matches("\\d{1,18}") ? Long.parseLong(text) : entry.index();
     Automatic lastAutomatic = entry.value().automation().automatic();
     long previous = entry.value().revision() - 1;
+    // version() is the oldest version still accepted; desiredIndex() is the last spec change.
     return lastAutomatic != null
             && lastAutomatic.allowsUpdateFrom(previous)
             && version >= lastAutomatic.version()

@@ -40,8 +40,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code /skep/v1/subscriptions}: named subscriptions to events, whose position is kept in the log.
- * The secret of a webhook is returned only once, when it is created.
+ * {@code /skep/v1/subscriptions}: named subscriptions to events. Each has a cursor, the index of
+ * the last acknowledged event. The secret of a webhook is returned only once, when it is created.
  */
 public final class SubscriptionRoutes {
   public static final String PATH = "/skep/v1/subscriptions";
@@ -180,6 +180,7 @@ public final class SubscriptionRoutes {
     }
     long index = Long.parseLong(text);
     return requireExistingIndex(swarm, index)
+        // With false, the acknowledgement is stored later, in a batch.
         .thenCompose(synced -> execute(swarm, id, new Acknowledge(index, false), request))
         .thenApply(done -> ApiResponse.empty(204));
   }

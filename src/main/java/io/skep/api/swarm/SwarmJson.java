@@ -9,7 +9,7 @@ import io.skep.state.Versioned;
 import java.util.List;
 import java.util.function.Function;
 
-/** Encodes the swarm object as the API shows it. */
+/** Encodes the swarm object as Docker's API shows it. Join tokens are stored encrypted (sealed). */
 public final class SwarmJson {
   private SwarmJson() {}
 

@@ -26,8 +26,6 @@ final class NewestLines {
   private final long maxLines;
   private final TreeSet<Line> lines = new TreeSet<>(ORDER);
   private long characters;
-
-  /** The newest line that was dropped. */
   private @Nullable Line dropped;
 
   NewestLines(long maxLines) {

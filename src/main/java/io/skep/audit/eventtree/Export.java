@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Streams an export of the event log, in the format of {@link ExportLines}. A tile is a group of
  * 256 Merkle tree hashes. "Kept" events lie outside the exported range but are needed to interpret
- * it, and "gaps" are events whose content was removed. Holds at most 512 events in memory. Not
- * thread-safe.
+ * it; a "seal" line signs them. "Gaps" are events whose payload was erased; each tile's line has a
+ * signed list of them. Holds at most 512 events in memory. Not thread-safe.
  */
 public final class Export {
   private final long size;
@@ -47,7 +47,7 @@ public final class Export {
 
   private final BitSet keptGaps = new BitSet();
 
-  /** The events of the last, partial tile. Read early, because the tile's line signs their gaps. */
+  /** The events of the last, partial tile, whose line is written before all events. */
   private List<LoggedRecord> lastTileEvents = List.of();
 
   /** The index of the last written event; -1 before the header, and size + 1 at the end. */
@@ -105,7 +105,7 @@ public final class Export {
     writeHeader(
         new ExportStart(
             files.rangeAt(archivedIndex),
-            record.archived().piece(),
+            record.archived().piece(), // the name of the last archive file
             key == null ? null : VerifierKey.parse(key)));
     pendingKept =
         Stream.concat(

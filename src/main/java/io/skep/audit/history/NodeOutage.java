@@ -13,10 +13,8 @@ public final class NodeOutage {
   private NodeOutage() {}
 
   /**
-   * Returns when the node was first marked down after it was last ready; empty if its recent events
-   * show no such outage. May read from disk.
-   *
-   * @param index the log index of the last event to consider
+   * Returns when the node was first marked down after it was last ready, by its events up to a log
+   * index; empty if its recent events show no such outage. May read from disk.
    */
   public static Optional<Instant> downSince(EntityEvents events, long index) {
     return events

@@ -10,7 +10,9 @@ import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Summarizes, for users, the events about the swarm's own settings and join tokens. */
+/**
+ * Summarizes, for users, the events about the swarm's settings and limited join tokens (passes).
+ */
 final class SwarmSummary {
   private static final String SWARM = "swarm";
 
@@ -19,6 +21,7 @@ final class SwarmSummary {
   static EventSummary of(
       String actor, SwarmView before, LoggedEvent logged, ClusterEvent event, Differences differ) {
     return switch (event) {
+      // A branch marks where a restore or --force-new-cluster made the log diverge from its copies.
       case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
           new EventSummary(actor, SWARM, "", "the log branches after event " + branch.after());
       case ClusterEvent.SwarmUpdated it when before.cluster() != null -> {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last log lines of failed tasks. Each manager has a replica, and deletes the output of
- * removed services itself; the leader does all other work. Thread-safe.
+ * Stores the last log lines of failed tasks. Each manager has a copy, and deletes the output of
+ * removed services itself; the leader does all other work, in an {@link OutputTerm}. Thread-safe.
  */
 public final class LastOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LastOutput.class);
@@ -40,12 +40,7 @@ public final class LastOutput implements AutoCloseable {
   /** A service's stored output, newest first, or the reason why storing it is disabled. */
   public record ServiceOutput(Optional<String> disabledReason, List<KeptOutput.Entry> entries) {}
 
-  /**
-   * The result of a removal.
-   *
-   * @param tasks how many tasks' output was removed
-   * @param pending the managers that did not respond; they remove the output when they are back
-   */
+  /** How many tasks' output was removed. Unreached managers remove it when they are back. */
   public record Removed(int tasks, List<NodeId> pending) {}
 
   /** This manager is not the leader, or cannot reach a majority of the managers. */
@@ -62,7 +57,7 @@ public final class LastOutput implements AutoCloseable {
   private final ViewListener removalListener = this::onEvents;
   private volatile @Nullable OutputTerm term;
 
-  /** Opens this manager's replica; does not block. */
+  /** Opens this manager's copy; does not block. */
   public LastOutput(Context context, OutputFiles files) {
     this.context = context;
     this.store = new OutputStore(files, context.view()::current);
@@ -87,10 +82,7 @@ public final class LastOutput implements AutoCloseable {
     return awaitTerm().show(service);
   }
 
-  /**
-   * Removes a service's stored output, and returns once a majority of the managers has done so. May
-   * throw {@link Unavailable}.
-   */
+  /** Returns once a majority of managers has removed the output. May throw {@link Unavailable}. */
   public Removed remove(ServiceId service) {
     return awaitTerm().remove(service);
   }
@@ -108,6 +100,7 @@ public final class LastOutput implements AutoCloseable {
   }
 
   private void onEvents(SwarmView view, List<LoggedEvent> events) {
+    // HISTORY events record that retention has erased or archived old events.
     if (events.stream()
         .anyMatch(
             it ->

@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings under {@code skep.last-output}, for storing the last log lines of failed tasks.
- *
- * @param age how long output is kept after a failure
+ * The settings under {@code skep.last-output}: whether, and for how long after the failure, the
+ * last log lines of failed tasks are stored.
  */
 public record OutputSettings(boolean enabled, Duration age) {
   public static OutputSettings of(Config skep) {

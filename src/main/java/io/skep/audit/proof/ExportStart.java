@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param signer the key that signed that file; null if a release before 0.5.0 wrote either file
  */
 public record ExportStart(CompactRange tree, String piece, @Nullable VerifierKey signer) {
-  /** The start of an export with all events. */
+  /** The start of an export that has all events, because none are archived. */
   public static final ExportStart FIRST_EVENT = new ExportStart(CompactRange.empty(), "", null);
 
   /** Returns the index of the last event before the export. */

@@ -62,7 +62,6 @@ final class RepeatAggregator {
     return records;
   }
 
-  /** Whether some counted requests have no record yet. */
   boolean hasUnrecorded() {
     return series.values().stream().anyMatch(each -> each.aggregated > 0);
   }

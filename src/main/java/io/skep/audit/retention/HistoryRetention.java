@@ -36,11 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Advances the horizon, the event from which the history is complete. Earlier events are emptied
- * (lose their content) if their object no longer exists, or if they are {@linkplain
- * SupersededUpdates superseded job runs and scalings}.
+ * Advances the horizon, the log index from which the event history is complete. An earlier event is
+ * erased (loses its payload) if its object no longer exists, or if it is a {@linkplain
+ * SupersededUpdates superseded job run or scaling}. A view is the swarm's state at an index.
  *
- * <p>Records the new horizon first, and then empties the events. After a crash in between, the next
+ * <p>Records the new horizon first, and then erases the events. After a crash in between, the next
  * leader continues. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryRetention {
@@ -51,12 +51,12 @@ public final class HistoryRetention {
   /** How many events the horizon may advance in one step, which limits memory use. */
   private static final int MAX_STEP_EVENTS = 50_000;
 
-  /** The horizon does not advance by fewer events, unless they are 10% over the maximum age. */
+  /** Fewer expired events wait for a later step, unless they exceed the maximum age by 10%. */
   private static final int MIN_STEP_EVENTS = 10_000;
 
   private static final int MAX_CONCURRENT_WRITES = 100;
 
-  /** In units of about ten bytes. The horizon's event must fit into a Raft entry. */
+  /** Limits the state stored with a horizon, in units of about 10 bytes, to fit a Raft entry. */
   private static final long MAX_DERIVED_STATE_SIZE = 200_000;
 
   private final SwarmJournal journal;
@@ -98,7 +98,7 @@ public final class HistoryRetention {
     }
   }
 
-  /** Empties the removable events, and the events that recorded earlier horizons. */
+  /** Erases the removable events, and the events that recorded earlier horizons. */
   private void finishRemoval(Removable removable, HistoryRemoved removed) {
     emptyObjects(removable.gone(), removed.index());
     removable.replaced().forEach(this::emptyEvents);
@@ -120,6 +120,7 @@ public final class HistoryRetention {
       searchedIndex = next;
       return true;
     }
+    // Restart counts and allocator positions cannot be replayed once the events are erased.
     DerivedState derived = DerivedStates.extract(pastView);
     if (derived.estimatedSize() > MAX_DERIVED_STATE_SIZE) {
       LOG.warn("the history is kept: the state at event {} is too large to be recorded", next);
@@ -170,6 +171,7 @@ public final class HistoryRetention {
   private SwarmView viewAt(long index) {
     SwarmView pastView =
         view.at(index, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+    // A view that lies before the horizon (isAhead) may lack objects whose events are erased.
     if (pastView.index() != index || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + index + " is not known yet");
     }
@@ -177,7 +179,7 @@ public final class HistoryRetention {
   }
 
   /**
-   * The events that a new horizon empties.
+   * The events that a new horizon erases.
    *
    * @param gone the persistence IDs of removed objects, which lose all their events
    * @param replaced the indexes of superseded updates, by the persistence ID of their service
@@ -201,7 +203,7 @@ public final class HistoryRetention {
             replaced.add(event);
           }
         } else if (isService || !event.isEmptied()) {
-          gone.add(id); // A service is emptied in several writes, so it may be only partly emptied.
+          gone.add(id); // A service takes several writes to erase, so it may be only partly erased.
         }
       }
       throttle.pause(startNanos);
@@ -219,8 +221,8 @@ public final class HistoryRetention {
   }
 
   /**
-   * Counts the object's events that still have content. Returns 0 if any is after {@code until}, as
-   * for a request whose idempotency key was reused after the horizon.
+   * Counts the object's events that still have a payload. Returns 0 if any is after {@code until},
+   * as for a request whose idempotency key was reused after the horizon.
    */
   private long countEmptiable(String persistenceId, long until) {
     var indexes =

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Computes the Cassandra TTL of the audit trail's rows.
+ * Computes the Cassandra TTL of the rows of the audit trail, a queryable copy of the events.
  *
  * @param ttl how old rows may become; empty for no limit
  * @param maxExpiry the latest expiry that the Cassandra cluster is known to accept
@@ -23,7 +23,6 @@ record RowTtl(Optional<Duration> ttl, Instant maxExpiry) {
     return new RowTtl(ttl, Instant.MAX);
   }
 
-  /** Whether Cassandra's error message says that a row's expiry is too late. */
   static boolean isExpiryTooLate(String errorMessage) {
     return errorMessage.contains("exceeds maximum supported expiration date");
   }

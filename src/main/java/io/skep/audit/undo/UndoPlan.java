@@ -55,12 +55,12 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
   }
 
   /**
-   * Plans the undo. Skips scheduled runs, automatic scalings and rebalances, because they did not
-   * change the application, and changing the spec would not revert them.
+   * Plans the undo. Skips scheduled job runs, automatic scalings and rebalances, because they did
+   * not change the application, and changing the spec would not revert them.
    *
    * @param events the events to revert, newest first
-   * @param viewBefore returns the view before the event at an index
-   * @param readable the part of the current view that the client may read
+   * @param viewBefore returns the swarm's state before the event at an index
+   * @param readable the part of the current state that the client may read
    */
   public static UndoPlan of(
       Stream<LoggedEvent> events,

@@ -26,7 +26,7 @@ public final class Registries implements DigestSource {
   private static final URI DOCKER_HUB = URI.create("https://registry-1.docker.io");
   private static final Path CERTS_DIRECTORY = Path.of("/etc/docker/certs.d");
 
-  /** The engine's settings are cached, because it starts several processes for {@code /info}. */
+  /** The engine's settings are cached, because {@code GET /info} makes it run several processes. */
   private static final Duration SETTINGS_TTL = Duration.ofMinutes(1);
 
   private final RegistryEngine engine;

@@ -230,7 +230,7 @@ public final class LogCommand implements Callable<Integer> {
           read(apiClient);
           lastSuccess = clock.instant();
         } catch (CommandFailed e) {
-          boolean isUnavailable = e.status() == 0 || e.status() == 503;
+          boolean isUnavailable = e.status() == 0 || e.status() == 503; // 0: no response
           boolean timedOut = lastSuccess.plus(RECONNECT_TIMEOUT).isBefore(clock.instant());
           if (!follow || !hasConnected || !isUnavailable || timedOut) {
             throw e;
@@ -287,7 +287,7 @@ public final class LogCommand implements Callable<Integer> {
                 end.index(), end.time(), PastMoment.since(since, startClock)));
   }
 
-  /** Expands the ID of a stack command (with "@") to its request IDs; keeps other IDs. */
+  /** Expands the ID of a whole-stack command, which has an "@", to its request IDs. */
   private static String expandRequestId(ApiClient apiClient, String id) {
     return id.indexOf('@') < 0
         ? id
@@ -299,9 +299,7 @@ public final class LogCommand implements Callable<Integer> {
             .collect(Collectors.joining(","));
   }
 
-  /**
-   * Reads until the stream ends, and advances {@code after} so that the next call resumes there.
-   */
+  /** Reads to the stream's end, and advances {@link #after} so that the next call resumes there. */
   private void read(ApiClient apiClient) {
     try (Response response = apiClient.open(reveal.applyTo(path()))) {
       hasConnected = true;
@@ -336,6 +334,7 @@ public final class LogCommand implements Callable<Integer> {
   private String path() {
     StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(after);
     appendParameter(path, "follow", follow && tailBuffer == null ? "true" : null);
+    // The parameter "told" adds a summary for users to each event.
     appendParameter(path, "told", apiClientOptions.json ? null : "true");
     appendParameter(path, "service", service);
     appendParameter(path, "object", object);

@@ -16,7 +16,6 @@ public final class NameHints {
 
   private NameHints() {}
 
-  /** Returns the failure's message, with a hint if it is about an unknown name. */
   public static String message(CommandFailed failure, ApiClientOptions options) {
     String message = String.valueOf(failure.getMessage());
     Matcher unknown = NOT_FOUND_MESSAGE.matcher(message);

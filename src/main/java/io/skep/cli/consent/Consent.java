@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The confirmation options of all commands that change or remove something: {@code --dry-run} only
- * previews, a typed command previews and asks, and {@code --yes} skips the question.
+ * The confirmation options of all commands that change or remove something. By default, a command
+ * that a person typed previews and asks; {@code --dry-run} only previews, {@code --yes} only acts.
  */
 public final class Consent {
   @Option(names = "--dry-run", description = "show what would happen, and change nothing")
@@ -47,16 +47,11 @@ public final class Consent {
     return spec.commandLine().getParseResult().matchedOptionValue("--json", false);
   }
 
-  /** Whether a preview should be printed before the change. */
   public boolean needsPreview(ScriptBehavior script) {
     return dryRun || (!yes && (script != ScriptBehavior.ACTS || Caller.isPerson()));
   }
 
-  /**
-   * Returns whether to make the change whose preview was printed, asking the user if needed.
-   *
-   * @throws CommandFailed if the answer is no, or if one is needed and nobody can give it
-   */
+  /** Whether to make the change. Throws {@link CommandFailed} on "no" or if nobody can answer. */
   public boolean isGiven(String question, ScriptBehavior script) {
     if (dryRun) {
       previewWriter().println("Nothing was changed.");
@@ -88,11 +83,7 @@ public final class Consent {
     };
   }
 
-  /**
-   * Prints a one-sentence preview, and returns whether to make the change.
-   *
-   * @param action completes "This will", such as "remove the subscription audit"
-   */
+  /** Previews "This will ACTION.", and returns whether to make the change. */
   public boolean allows(String action, ScriptBehavior script) {
     if (needsPreview(script)) {
       previewWriter()

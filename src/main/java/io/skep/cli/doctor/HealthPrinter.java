@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Prints the response of {@code skep health}: the problems first, and the next step for the worst
- * one last. In the JSON, "parts" are this node's components, and "duties" the leader's control
- * loops.
+ * one last. In the JSON, "parts" are this node's components, "duties" the leader's control loops,
+ * and a lower "rank" is a worse state.
  */
 record HealthPrinter(PrintWriter out, ApiClient api) {
   private static final String OK = "ok";
@@ -48,7 +48,7 @@ record HealthPrinter(PrintWriter out, ApiClient api) {
                       : "."));
     }
     health.path("warnings").forEach(each -> printLine("warning", each.asText()));
-    // Scripts depend on these lines.
+    // Scripts depend on the lines for the healthy components.
     components.getOrDefault(true, List.of()).forEach(part -> printLine(part.getKey(), OK));
     health
         .path("duties")
@@ -74,6 +74,7 @@ record HealthPrinter(PrintWriter out, ApiClient api) {
         kind.equals("node") ? "docker node ls" : "docker service ps --no-trunc " + name;
     try {
       printNext(
+          // told=true selects the explanation that is worded for users.
           api.get("/skep/v1/why/" + kind + "/" + UrlText.encode(name) + "?told=true"), listCommand);
     } catch (CommandFailed _) {
       out.println("Next: " + listCommand); // Fall back to generic advice.

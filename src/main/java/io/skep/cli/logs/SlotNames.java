@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Looks up and caches the slot names of one service's tasks. Not thread-safe. */
+/** Looks up and caches the slot (replica) names of one service's tasks. Not thread-safe. */
 final class SlotNames {
   private static final int MAX_CACHED_TASKS = 10_000;
 

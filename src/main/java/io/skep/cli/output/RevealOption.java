@@ -8,7 +8,6 @@ public final class RevealOption {
   @Option(names = "--reveal", description = "show values that look like credentials")
   boolean reveal;
 
-  /** Adds {@code reveal=true} to a request path if the option is set. */
   public String applyTo(String path) {
     return reveal ? path + (path.contains("?") ? "&" : "?") + "reveal=true" : path;
   }

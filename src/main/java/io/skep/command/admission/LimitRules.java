@@ -38,10 +38,11 @@ public final class LimitRules {
   private LimitRules() {}
 
   /**
-   * The resources that a command requests.
+   * What a command requests.
    *
    * @param refusal why the object alone would be too large
-   * @param demand what the object would add to the {@link Usage} of the swarm
+   * @param demand the tasks, memory and subscriptions that it would add to the swarm's {@link
+   *     Usage}
    */
   public record Claim(Optional<Exceeded> refusal, Demand demand) {
     /** The claim of a command that needs no resources; the object is still measured afterwards. */
@@ -81,6 +82,7 @@ public final class LimitRules {
           case ClusterCommand.UpdateSwarm update ->
               sizeOnlyClaim(limits, currentSpec, update.spec());
           case AccessEvent change -> sizeOnlyClaim(limits, currentSpec, change);
+          // The audit record of a command such as docker exec, attach or cp.
           case ContainerEntered entered -> sizeOnlyClaim(limits, currentSpec, entered);
           case PayloadCommand.RemovePayload remove -> Claim.NOTHING;
           case NetworkCommand.RemoveNetwork remove -> Claim.NOTHING;
@@ -188,6 +190,7 @@ public final class LimitRules {
       case SUBSCRIPTION ->
           Optional.ofNullable(shared.subscriptions().get(new SubscriptionId(id)))
               .map(entry -> entry.value().spec());
+      // These have no spec that counts toward a limit.
       case TASK, DEPLOYMENT, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           Optional.empty();
     };

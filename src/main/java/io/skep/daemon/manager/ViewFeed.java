@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the log's events to this manager's view, and records the error if that fails. */
+/** Applies logged events to this manager's view (the swarm's state), and records any failure. */
 final class ViewFeed implements EventListener {
   private final HistoryReader reader;
   private final Consumer<List<LoggedEvent>> eventListener;

@@ -20,12 +20,7 @@ final class IdleDetector {
   private Duration earliestIdle = Duration.ZERO;
   private boolean worked;
 
-  /**
-   * Takes a sample, and returns true once for each idle period that follows work.
-   *
-   * @param now the time since the process started
-   * @param cpu the CPU time that the process has used in total
-   */
+  /** Samples the uptime and total CPU time. Returns true once for each idle period after work. */
   boolean sample(Duration now, Duration cpu) {
     double share =
         (double) cpu.minus(sampledCpu).toNanos() / Math.max(1, now.minus(sampledAt).toNanos());

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity under which requests on a container's API socket run. A passed socket is one given
- * to a container that is not a task; it acts for the client that created the container.
+ * The identity under which requests on a container's API socket run. A "passed" socket is one that
+ * is mounted into a container that is not a task; it acts for the client that created the
+ * container.
  *
  * @param role for a task, its role, or null for all rights; other clients have their usual rights
  * @param credential the fingerprint of the token or certificate that must still be valid; empty if
@@ -38,7 +39,6 @@ record SocketOwner(Principal client, @Nullable String role, String credential) {
         .findFirst();
   }
 
-  /** Whether the path is that of any passed socket. */
   static boolean isPassedSocket(String path) {
     return path.matches(".*/skep/passed/[0-9a-f-]{36}/task\\.sock");
   }

@@ -47,7 +47,7 @@ final class HostChecks {
                 + ": make room, see \"docker system df\" and the setting skep.retention.");
   }
 
-  /** Connects to the ports of the managers that this node needs. */
+  /** Checks that this node can connect to the managers' ports. */
   static Check ports(ExaminedNode node, Executor executor) {
     Set<String> addresses = new TreeSet<>(node.state().managers());
     node.asManager()

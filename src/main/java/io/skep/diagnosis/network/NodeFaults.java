@@ -25,7 +25,6 @@ final class NodeFaults {
     this.view = view;
   }
 
-  /** The name of a node, or its id if it has none. */
   String name(NodeId id) {
     return NetworkFeed.node(view, id)
         .map(Peer::name)
@@ -42,7 +41,7 @@ final class NodeFaults {
         .toList();
   }
 
-  /** The faults of nodes that are down or cannot run networks, except during a promotion. */
+  /** The faults of nodes that are down or cannot run networks, unless becoming managers. */
   List<NetworkFault> ofNodes() {
     return view.nodes().entrySet().stream()
         .filter(node -> !NodeStatus.PROMOTED.equals(node.getValue().value().status().message()))
@@ -105,6 +104,7 @@ final class NodeFaults {
     if (NodeStatus.LEFT_BY_RESTORE.equals(node.status().message())) {
       return "it belongs to the swarm before the restore; remove it: " + remove;
     }
+    // The log branches at --force-new-cluster and at a restore.
     boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
     return "start its daemon"
         + (wasForced && node.managerStatus() == null

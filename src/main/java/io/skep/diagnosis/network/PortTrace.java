@@ -79,7 +79,7 @@ final class PortTrace {
     return known.node(id).map(Peer::name).orElse(id);
   }
 
-  /** Checks that each node's kernel forwards the port to the nodes with ready tasks. */
+  /** Checks that each node forwards the port to the nodes (by mesh number) with ready tasks. */
   private boolean checkAllNodes(
       TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =
@@ -118,7 +118,7 @@ final class PortTrace {
       return trace.fail(node.name(), "its daemon does not say where the port leads");
     }
     Set<Integer> actual = new TreeSet<>(routes.nodes());
-    if (!routes.here().isEmpty()) {
+    if (!routes.here().isEmpty()) { // the tasks on that node itself
       actual.add(node.number());
     }
     if (actual.isEmpty()) {

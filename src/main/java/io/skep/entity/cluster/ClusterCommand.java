@@ -7,14 +7,13 @@ import io.skep.model.spec.swarm.SwarmSpec;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to the cluster object. */
+/** Commands to the cluster object, which holds the swarm's spec, CA and (encrypted) join tokens. */
 public sealed interface ClusterCommand {
   record InitializeSwarm(ClusterEvent.SwarmInitialized swarm) implements ClusterCommand {}
 
   /**
-   * Replaces the spec and, if given, tokens, the unlock key, and the root CA or its key.
-   *
-   * @param expectedRevision the {@link Cluster#revision} that the client has seen
+   * Replaces the spec and, if given, the tokens, the unlock key, and the root CA or its key. Is
+   * refused unless {@link Cluster#revision} is still the one that the client has seen.
    */
   record UpdateSwarm(
       SwarmSpec spec,
@@ -25,21 +24,16 @@ public sealed interface ClusterCommand {
       @Nullable RootChange root)
       implements ClusterCommand {}
 
-  /**
-   * Finishes a root rotation: the next root becomes the root.
-   *
-   * @param issuerPublicKey the key of the next root; the command has no effect if another rotation
-   *     has begun meanwhile
-   */
+  /** Makes the next root CA the root, unless a rotation to another key has begun meanwhile. */
   record FinishRootRotation(String issuerPublicKey) implements ClusterCommand {}
 
-  /** Records that the log may diverge from other copies, after a restore or a forced cluster. */
+  /** Records that the log may diverge from copies, after a restore or --force-new-cluster. */
   record StartBranch(Branch branch) implements ClusterCommand {}
 
-  /** Adds a join token with limited lifetime and uses, identified by its fingerprint. */
+  /** Adds a pass: a join token with limited lifetime and uses, identified by its fingerprint. */
   record IssueJoinPass(JoinPassIssued pass, Instant now) implements ClusterCommand {}
 
-  /** Admits a node by a limited join token. Of two that race for the last use, only one wins. */
+  /** Admits a node by a pass. Of two nodes that race for the last use, only one wins. */
   record UseJoinPass(String fingerprint, NodeId node, Instant now) implements ClusterCommand {}
 
   record RevokeJoinPass(String id) implements ClusterCommand {}

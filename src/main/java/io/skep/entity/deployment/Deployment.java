@@ -42,6 +42,7 @@ public record Deployment(
   /** Returns the finished step for an object, in the rollout or in the rollback. */
   public Optional<StepFinished> finishedStep(String object, boolean rollback) {
     return finished.stream()
+        // back() is true for a step of the rollback.
         .filter(each -> each.back() == rollback && each.object().equals(object))
         .findFirst();
   }

@@ -5,12 +5,7 @@ import io.skep.model.json.DockerJson;
 import io.skep.model.json.OmitZero;
 import io.skep.model.spec.node.Reachability;
 
-/**
- * The status of a manager in the Raft group.
- *
- * @param reachability a {@link Reachability}
- * @param address host and port of its control port
- */
+/** The status of a manager in the Raft group. The address is host and port of its control port. */
 @DockerJson
 public record ManagerStatus(
     @OmitZero boolean leader, String reachability, @JsonProperty("Addr") String address) {

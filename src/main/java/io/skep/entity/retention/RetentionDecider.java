@@ -6,8 +6,8 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of history retention; its state is its newest event. A {@link HistoryRemoved} is
- * stored only if it advances the index. Archive events may be repeated, and the last one applies.
+ * Decides which history retention events to store; its state is the newest one. After a {@link
+ * HistoryRemoved}, an event must have a higher index. Archive events may repeat; the last applies.
  */
 public final class RetentionDecider implements Decider<HistoryEvent, HistoryEvent, HistoryEvent> {
   @Override

@@ -12,7 +12,9 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
-/** The decider of a secret: the {@link PayloadRules} shared with configs, with secret events. */
+/**
+ * Turns the commands of a secret into events, and applies them, by the rules shared with configs.
+ */
 public record SecretDecider(String id)
     implements Decider<PayloadCommand, SecretEvent, SealedPayload> {
   private PayloadRules<SecretEvent> rules() {

@@ -37,6 +37,7 @@ public final class CassandraSessions implements CqlSessionProvider {
     this.riskMonitor = ClusterRiskMonitor.get(system);
     this.onFailure = CassandraJournalExtension.get(system)::setConnectError;
     this.config = CassandraConfig.of(system.settings().config());
+    // "may-found" is on if the swarm may be created in an empty keyspace.
     this.isNewSwarm = system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found");
   }
 
@@ -99,14 +100,12 @@ public final class CassandraSessions implements CqlSessionProvider {
   }
 
   /**
-   * Opens a session for the journal's tables.
-   *
-   * @param isNewSwarm whether the keyspace is for a new swarm. Only then may tables be created,
-   *     because those of an existing swarm must already be there
+   * Opens a session for the journal's tables. They may be created only for a new swarm, because
+   * those of an existing swarm must already be there.
    */
   static CompletionStage<CqlSession> connect(CassandraConfig config, boolean isNewSwarm)
       throws IOException {
-    // Events may be copied out of a cluster that acknowledges writes before syncing to disk.
+    // An existing swarm needs no synced commit log here, so that its events can be copied out.
     return connect(config, isNewSwarm, isNewSwarm && config.requireSync(), inspector -> {});
   }
 
@@ -143,11 +142,7 @@ public final class CassandraSessions implements CqlSessionProvider {
     throw new IllegalStateException("refused by skep.cassandra.require-sync: " + reason);
   }
 
-  /**
-   * Opens a session for other tables than those of the journal, and creates none.
-   *
-   * @throws IOException if the files for TLS cannot be read
-   */
+  /** Opens a session for non-journal tables, and creates none. Throws on unreadable TLS files. */
   public static CompletionStage<CqlSession> open(CassandraConfig config) throws IOException {
     var tls = tls(config);
     return open(config, tls, new NodeOutages(tls));

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks and logs a Cassandra outage, and decides when writes are refused instead of held back.
- * Updated by one thread, read by any.
+ * Tracks and logs a Cassandra outage. Writes are held (queued) for a time, and refused if the
+ * outage lasts longer. Updated by one thread, read by any.
  */
 final class Outage {
   private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
@@ -34,11 +34,7 @@ final class Outage {
     return refusal;
   }
 
-  /**
-   * Records a failed step of the journal's thread.
-   *
-   * @return the exception to refuse writes with from now on; null if nothing changes
-   */
+  /** Records a failed operation. Returns the new exception to refuse writes with; null if none. */
   @Nullable JournalUnavailableException recordFailure(String description, RuntimeException cause) {
     boolean wrongKeyspace = cause instanceof AnotherSwarmException;
     // Waiting does not help with a wrong keyspace or lost events.
@@ -85,7 +81,7 @@ final class Outage {
     return everReached ? holdNanos : Math.max(holdNanos, MIN_INITIAL_HOLD_NANOS);
   }
 
-  /** Records a successful step; returns whether writes were refused until now. */
+  /** Records a successful operation; returns whether writes were refused until now. */
   boolean recordSuccess() {
     failing = false;
     everReached = true;

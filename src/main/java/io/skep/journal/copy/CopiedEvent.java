@@ -28,7 +28,6 @@ public record CopiedEvent(
     String manifest,
     byte[] sealed) {
 
-  /** Creates an event from a serialized plaintext payload, and encrypts the payload. */
   public static CopiedEvent sealed(
       long index,
       long term,
@@ -64,15 +63,13 @@ public record CopiedEvent(
   }
 
   /**
-   * Returns the decrypted, still serialized payload.
-   *
-   * @throws EventUnreadableException if the key is wrong or the bytes were changed
+   * Returns the decrypted, still serialized payload. Throws {@link EventUnreadableException} if the
+   * key is wrong or the bytes were changed.
    */
   public byte[] payload(PayloadCipher cipher) {
     return opensTerm() ? sealed : cipher.open(sealed, associatedData(persistenceId, sequenceNr));
   }
 
-  /** Returns the same event, encrypted with another key. */
   public CopiedEvent resealed(PayloadCipher oldCipher, PayloadCipher newCipher) {
     return opensTerm() || isEmptied()
         ? this

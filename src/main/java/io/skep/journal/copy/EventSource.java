@@ -9,7 +9,7 @@ public interface EventSource extends AutoCloseable {
   /** The index of the last event, 0 if there is none. */
   long lastIndex();
 
-  /** The last event that has moved to an archive; the log has no gaps after that event. */
+  /** Identifies the last archived event; the log has every event after that one. */
   default LogStart start() {
     return LogStart.NONE;
   }

@@ -1,7 +1,8 @@
 package io.skep.journal.raft;
 
 /**
- * An event as stored in a Raft log entry, without its entity and sequence number.
+ * An event as stored in a Raft log entry, without its entity and sequence number. Its payload is
+ * encrypted (sealed).
  *
  * @param writtenAt epoch milliseconds, by the writer's clock
  * @param adapterManifest the manifest from a Pekko event adapter, usually empty

@@ -32,7 +32,6 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
   /** After this time the next nodes are asked, while a slow pull continues. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
-  /** The update of a service to a revision. */
   public record Update(ServiceId service, long revision) {}
 
   /** Per service, the revision of the running update for which a job has been started. */

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies images that no registry has from node to node. Each job serves one {@link ImageNeed}: a
- * deployment, an update or tasks that are waiting for such an image.
+ * deployment, update or tasks that wait for such an image, or a service that needs a second copy.
  */
 public final class ImageSender implements NodeWork<ImageNeed> {
   private static final Logger LOG = LoggerFactory.getLogger(ImageSender.class);
@@ -71,7 +71,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                     .ifPresent(error -> recordOutcome(sending, need, error, sending.meta(cause))));
   }
 
-  /** Records the outcome. If that fails, the need stays open and the delivery runs again. */
+  /** Records the outcome ("" is success). If that fails, the delivery runs again. */
   private static void recordOutcome(
       ImageDistributor sending, ImageNeed need, String error, Meta meta) {
     NodeJob job = sending.job();
@@ -89,7 +89,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
               .ifPresent(
                   planned -> job.join(term.timed().service(planned.id(), planned.command(), meta)));
       case ImageNeed.OfTasks it -> {
-        var _ = sending.retain(it.node(), it.image(), error);
+        var _ = sending.retain(it.node(), it.image(), error); // An error fails the waiting tasks.
       }
       case ImageNeed.OfService _ -> {
         if (!error.isEmpty()) {

@@ -65,7 +65,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
 
   /**
    * Returns the repository, if the text is a pinned image's full reference or its tag. Only these
-   * forms can be checked against {@code use:image} rules, so nodes refuse all others.
+   * forms can be checked against {@code use:image} access rules, so nodes refuse all others.
    */
   public static Optional<String> repositoryOf(String reference) {
     String name = ImageName.familiar(reference);

@@ -10,7 +10,6 @@ public enum PullFailure {
   LOGIN_REFUSED,
   /** The registry responds the same way to rejected credentials and to a missing repository. */
   LOGIN_REFUSED_OR_MISSING,
-  /** The registry does not have the image. */
   MISSING,
   /** The node cannot reach the registry, or cannot store the image. */
   OTHER;
@@ -53,8 +52,6 @@ public enum PullFailure {
   /**
    * Returns the error for a task whose image is not on the node and could not be pulled. The kind
    * of failure comes first, because {@code docker service ps} shows only 30 characters.
-   *
-   * @param notFoundMessage Docker's message for an image that does not exist
    */
   public static String taskError(String image, String notFoundMessage, String engineError) {
     // A name without a registry often means an image that was built on another host.

@@ -19,10 +19,7 @@ public final class ChangedFiles {
 
   private ChangedFiles() {}
 
-  /**
-   * Returns the changed files, without the parent directories, transient files and mount points
-   * that the engine also lists.
-   */
+  /** Omits the parent directories, transient files and mount points that the engine also lists. */
   public static Inventory.OwnFiles of(
       String container, Collection<String> changed, Collection<String> mountTargets) {
     NavigableSet<String> all = new TreeSet<>(changed);

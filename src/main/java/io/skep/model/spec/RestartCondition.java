@@ -4,9 +4,7 @@ import io.skep.model.json.ApiString;
 
 /** When a task that has exited is replaced. */
 public enum RestartCondition implements ApiString {
-  /** Never. */
   NONE("none"),
-  /** Only after a failure. */
   ON_FAILURE("on-failure"),
   /** After any exit; for a job, only after a failure. */
   ANY("any");

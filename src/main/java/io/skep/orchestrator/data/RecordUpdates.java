@@ -26,8 +26,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Turns a node's report on its local volumes into the events that update the swarm's volume
- * records. A "user" of a volume is a slot that has run with it.
+ * Turns a node's findings on its local volumes into events that update the swarm's volume records.
+ * A volume's "users" are the slots (service replicas) that have run with it. It is "lost" if its
+ * files are missing, deleted or moved away; "second writers" are containers that run the same
+ * program on it concurrently.
  *
  * @param leaderSince when this leader was elected; a wait that expired before then starts again
  */
@@ -100,7 +102,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
     if (finding.state() != record.state()) {
       return Optional.of(new DataEvent.VolumeLost(target, finding.state(), finding.movedTo()));
     }
-    // Do not abandon a volume that is in use, because its container is about to refill it.
+    // Abandon the data at the deadline, unless a container uses the volume and will refill it.
     return abandonDeadline(data, record, leaderSince)
         .filter(due -> !now.isBefore(due) && !finding.inUse())
         .map(_ -> new DataEvent.VolumeGivenUp(target, false));
@@ -144,6 +146,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
     boolean isReported =
         record.state().isDeleted()
             && record.users().stream()
+                // LEFT means that the slot has started on another node, without this volume.
                 .anyMatch(user -> data.isCurrent(record, user) || user.loss() == SlotUse.Loss.LEFT);
     return isDeleted
         && !isReported
@@ -154,7 +157,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
         && record.users().stream().noneMatch(user -> data.hasUnresolvedLoss(record, user));
   }
 
-  /** Whether the slot's service was created after the volume was last seen. */
+  /** Whether the service that last used the volume was removed, or re-created with a new ID. */
   private boolean isInherited(SlotUse user) {
     return data.view().serviceNamed(user.service()).filter(user.serviceId()::equals).isEmpty();
   }

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Creates a deployment's cluster volumes. No service changes until the drivers have done so. */
+/**
+ * Creates the cluster (CSI) volumes of a stack deployment. No service is changed until the drivers
+ * have created them; a volume's {@code info()} is null until then.
+ */
 public record VolumeSteps(SwarmView view, StackChanges changes) {
   /** How long a driver's error is tolerated, because the next attempt may succeed. */
   private static final Duration DRIVER_ERROR_TIMEOUT = Duration.ofSeconds(15);
@@ -28,7 +31,6 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   private static final Pattern IN_PROGRESS_ERROR =
       Pattern.compile(" in time$|\\((ABORTED|DEADLINE_EXCEEDED)\\)");
 
-  /** Returns the commands that create the volumes which the swarm does not have yet. */
   public List<DeploymentOrder> orders() {
     return changes.volumes().stream()
         .filter(each -> view.shared().volumes().get(each.id()).isEmpty())
@@ -59,7 +61,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
     Instant start = deployment.origin().time();
     Instant deadline = start.plusSeconds(deployment.spec().timeoutSeconds());
     if (volume
-        .faultOn(null)
+        .faultOn(null) // no node: an error of the volume itself
         .filter(fault -> !IN_PROGRESS_ERROR.matcher(fault.error()).find())
         .isPresent()) {
       Instant since = Collections.max(List.of(start, volume.updatedAt()));
@@ -95,6 +97,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
                 each.object().id(),
                 topology == null ? List.of() : topology.requisite());
         swarm.append(
+            // The true assumes that the driver can detach the volume from a node.
             each.object().persistenceId(), new VolumeEvent.VolumeProvisioned(info, true), meta);
       }
     }

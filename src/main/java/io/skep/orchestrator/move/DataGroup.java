@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /**
  * The slots (replica positions, such as {@code db.1}) on one node that share local volumes, and so
  * can only move to another node together. A slot's <em>home</em> is the record of which node has a
- * volume that the slot writes to.
+ * volume that the slot writes to; a volume's <em>source</em> is its name in the spec.
  *
  * @param uses each pair of a slot and a volume or host path that it mounts
  * @param written the volumes that some slot writes to; the others are only read
@@ -184,7 +184,6 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .isPresent());
   }
 
-  /** Returns the host paths that the group's tasks mount, sorted. */
   public List<String> hostPaths(SwarmView view) {
     return movers(view, uses).stream()
         .flatMap(slot -> LocalVolumes.allDataSources(slot.group().spec()).stream())

@@ -36,9 +36,8 @@ public final class MovePlan {
   private static final int MAX_NODES_IN_REFUSAL = 5;
 
   /**
-   * The plan for one group.
+   * The plan for one group of slots (replicas) that share volumes.
    *
-   * @param slots the slot names to show to users
    * @param paths the host paths that the tasks mount, which are not copied
    * @param part the volumes and their target; null if the group cannot move
    * @param refusal why the group cannot move; empty if it can
@@ -58,18 +57,15 @@ public final class MovePlan {
   private final SwarmView view;
   private final NodeId from;
   private final List<DataGroup> groups;
-  private final @Nullable NodeId requestedTarget;
+  private final @Nullable NodeId requestedTarget; // Chosen by the user; null for any.
+
+  /** Whether slots may move although they mount host paths, which stay behind. */
   private final boolean leavesPaths;
+
   private final MoveTargets targets;
   private final Map<NodeId, Long> plannedBytes = new HashMap<>();
   private final Map<NodeId, Long> plannedFiles = new HashMap<>();
 
-  /**
-   * Creates a planner for groups on the node {@code from}.
-   *
-   * @param requestedTarget the target that the user chose; null for any node
-   * @param leavesPaths whether slots may move although they mount host paths, which stay behind
-   */
   public MovePlan(
       SwarmView view,
       NodeId from,
@@ -94,7 +90,6 @@ public final class MovePlan {
     return groups.stream().flatMap(group -> group.hostPaths(view).stream()).distinct().toList();
   }
 
-  /** Returns the possible target nodes to survey. */
   public Set<NodeId> candidates() {
     return groups.stream()
         .flatMap(
@@ -198,8 +193,7 @@ public final class MovePlan {
   }
 
   /**
-   * Returns what to copy: all written volumes, and each read-only volume that has files on the
-   * source and none on the target.
+   * Returns the written volumes, and read-only ones with files on the source but not the target.
    */
   private static List<Use> usesToCopy(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
     return group.uses().stream()
@@ -286,7 +280,6 @@ public final class MovePlan {
         : refusal;
   }
 
-  /** Returns the node's ID, hostname and address. */
   public Host host(NodeId node) {
     return Moves.host(node, view.node(node).orElseThrow().value());
   }

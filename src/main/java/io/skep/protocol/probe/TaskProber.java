@@ -42,11 +42,9 @@ public interface TaskProber extends AutoCloseable {
   }
 
   /**
-   * Probes those of the given nodes that are due, and forgets all other nodes.
-   *
-   * @param targets maps a node to its target; called only for the nodes that are probed in this
-   *     call
-   * @return the states that have arrived since the last call, by task ID
+   * Probes those of the given nodes that are due, and forgets all other nodes. Calls {@code
+   * targets} only for the nodes that it probes. Returns the states received since the last call, by
+   * task ID.
    */
   Map<String, Liveness> poll(Set<String> nodes, Function<String, Optional<Target>> targets);
 

@@ -32,7 +32,6 @@ final class ImageDocuments {
     return digest.substring("sha256:".length());
   }
 
-  /** Reads the document with this digest from a directory, and verifies the digest. */
   static byte[] read(Path directory, String digest) throws IOException {
     try (InputStream in = Files.newInputStream(directory.resolve(hex(digest)))) {
       byte[] bytes = in.readNBytes(MAX_DOCUMENT_BYTES);

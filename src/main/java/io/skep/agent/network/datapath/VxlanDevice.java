@@ -12,11 +12,9 @@ import java.util.Set;
 /**
  * The desired state of a VXLAN device.
  *
- * @param id the VXLAN network identifier
  * @param local the source address of its packets; empty for any
  * @param master the bridge that it is a port of; empty for none
  * @param mac its own MAC address; empty for any
- * @param addresses its own IP addresses
  * @param remotes the forwarding entries: the address of the node behind each MAC address
  * @param neighbours the neighbour entries: the MAC address of each IP address
  */

@@ -41,12 +41,14 @@ public final class FaultFinder implements AutoCloseable {
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
   private volatile LostPackets packetLoss = LostPackets.NONE;
 
-  /** At most two: key true is the leader's periodic check of packet sizes. Guarded by this. */
+  /** The open checks, by {@link Check#isSizeCheck}: at most one of each kind. Guarded by this. */
   private final Map<Boolean, Check> running = new HashMap<>();
 
   private long lastCheckNumber;
 
   private record Check(long number, OpenPaths request, PathProbes hosts, TaskProbes tasks) {
+
+    /** Whether this is the leader's periodic check of which packet sizes pass between hosts. */
     boolean isSizeCheck() {
       return request.scope() == Scope.SIZES;
     }
@@ -85,7 +87,7 @@ public final class FaultFinder implements AutoCloseable {
     }
   }
 
-  /** May block for some seconds. */
+  /** Handles a manager's request to open, run or close a check, or to report. May take seconds. */
   public AgentAnswer answer(AgentQuestion question) throws InterruptedException {
     try {
       return switch (question) {

@@ -61,8 +61,9 @@ public final class ProbeResponder implements AutoCloseable {
   }
 
   /**
-   * Responses get the VXLAN port back before conntrack sees them. ICMP errors from a firewall that
-   * rejects that port are dropped, as they would make the host seem to have rebooted.
+   * Builds the nftables table. It gives responses the VXLAN port back before conntrack sees them.
+   * It drops a firewall's ICMP errors for that port, as they would make the host seem to have
+   * rebooted.
    */
   private static String table(int vxlanPort, int socketPort) {
     return """

@@ -1,4 +1,6 @@
-/** The stand-in, a process that keeps DNS and load balancing current while the daemon is down. */
+/**
+ * The stand-in, a process that keeps DNS and load balancing current while the Skep daemon is down.
+ */
 @NullMarked
 package io.skep.agent.network.standin;
 

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches this node's containers in swarm networks, as the engine last listed them. Also reports to
- * the managers when plain containers (those that are not tasks) change or are removed.
+ * Caches this node's containers in swarm networks, as Docker Engine last listed them. Also reports
+ * to the managers when standalone containers (those that are not tasks) change or are removed.
  */
 public final class LocalContainers {
   /**
@@ -57,7 +57,6 @@ public final class LocalContainers {
     managers = reporter;
   }
 
-  /** Makes the next refreshes list the containers again. */
   public synchronized void invalidate() {
     pendingListings = LISTINGS_PER_EVENT;
   }

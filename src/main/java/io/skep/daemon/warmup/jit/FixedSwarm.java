@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A swarm without nodes, such as that of a {@link LeaderWarmup}. It cannot be joined or left. */
+/** A stub swarm without nodes, for warming up the JIT compiler. It cannot be joined or left. */
 public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
   /** Creates a swarm with a single manager, no agents and no external CA. */
   public static FixedSwarm of(

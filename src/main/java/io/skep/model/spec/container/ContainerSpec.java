@@ -240,16 +240,12 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /**
-   * Returns a copy with new IDs in its references to secrets and configs ("payloads"). Each
-   * function maps the current ID and the name to the new ID.
-   */
+  /** Returns a copy with new secret and config IDs. A mapper gets the current ID and the name. */
   public ContainerSpec withPayloadIds(
       BinaryOperator<String> secretMapper, BinaryOperator<String> configMapper) {
     return withPayloads(each -> each.withId(secretMapper), each -> each.withId(configMapper));
   }
 
-  /** Returns a copy with each secret and config reference mapped by the given function. */
   public ContainerSpec withPayloads(
       UnaryOperator<SecretReference> secretMapper, UnaryOperator<ConfigReference> configMapper) {
     return new ContainerSpec(

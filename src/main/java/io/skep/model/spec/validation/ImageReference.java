@@ -3,10 +3,7 @@ package io.skep.model.spec.validation;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/**
- * Validates image names: {@code [host[:port]/]path[:tag][@digest]}, like the familiar names of
- * Docker's reference package.
- */
+/** Validates image names by Docker's grammar: {@code [host[:port]/]path[:tag][@digest]}. */
 final class ImageReference {
   private static final int MAX_REFERENCE_LENGTH = 1024;
   private static final int MAX_PATH_LENGTH = 255;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points image mounts at the build that the stack deploys (pins by ID) under the same name, so that
- * a new build replaces the tasks which mount it.
+ * Rewrites a service's mounts of type {@code image}. If the stack deploys a local build of that
+ * name by its image ID (a pin), the mount gets the pin's tag, so that a new build replaces the
+ * tasks.
  */
 record MountedImages(SwarmView view, StackOptions options) {
   ServiceSpec pinMounts(ServiceSpec spec, @Nullable ServiceSpec current) {
@@ -50,7 +51,7 @@ record MountedImages(SwarmView view, StackOptions options) {
           ? declaredName
           : pin.get().tag();
     }
-    // As with a service's own image, keep the pin unless a registry has resolved the name.
+    // As with a service's own image, keep the pin unless a registry has a digest for the name.
     return mounted.stream()
         .filter(
             tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(declaredName))
