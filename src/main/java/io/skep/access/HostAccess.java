@@ -112,6 +112,7 @@ final class HostAccess {
                         && HOST_PATH.matcher(option.getValue()).matches()));
   }
 
+  // The type LogDriver also describes volume drivers.
   private static Map<String, String> options(@Nullable LogDriver driver) {
     return Immutable.sortedOrEmpty(driver == null ? null : driver.options());
   }

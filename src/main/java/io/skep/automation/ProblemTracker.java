@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the current problem with one service's autoscaling or image tracking. Each distinct text
- * is logged once, until the problem is cleared.
+ * Tracks the current problem with one service's autoscaling or automatic image updates. Each
+ * distinct text is logged once, until the problem is cleared.
  */
 final class ProblemTracker {
   /** Keeps a text that differs each time from filling the log. */
@@ -40,7 +40,7 @@ final class ProblemTracker {
         : Optional.empty();
   }
 
-  /** Sets the current problem, and returns a step that logs it unless it was already logged. */
+  /** Sets the current problem; returns a control loop step that logs it, unless already logged. */
   <Q> List<Step<Q>> raise(String text) {
     String brief = PlainText.shortened(text, MAX_TEXT_LENGTH + 1);
     current = new AutomationProblem(service, brief.replaceAll("\\p{C}", " "));

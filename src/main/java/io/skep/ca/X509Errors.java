@@ -9,10 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/**
- * Translates Java's certificate errors to the messages of Go's x509 package, which Docker users
- * know.
- */
+/** Translates Java's certificate errors to Go's x509 messages, which Docker users know. */
 final class X509Errors {
   private X509Errors() {}
 

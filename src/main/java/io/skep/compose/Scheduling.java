@@ -53,6 +53,7 @@ final class Scheduling {
    */
   private static boolean isScheduledByReservations(Project project, Value service) {
     return !project.usesV05Rules()
+        // the swarm still has the older default, under which reservations count
         || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
         || project.isForSwarm(service)
         || project

@@ -29,7 +29,7 @@ final class Security {
     return names.contains("ALL")
         ? List.of("ALL")
         : names.stream()
-            .filter(name -> !name.equals("RESET"))
+            .filter(name -> !name.equals("RESET")) // the Docker CLI's pseudo-capability
             .map(name -> name.startsWith("CAP_") ? name : "CAP_" + name)
             .distinct()
             .sorted()

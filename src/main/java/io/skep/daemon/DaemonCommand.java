@@ -78,6 +78,7 @@ final class DaemonCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     List<String> listen = hosts.isEmpty() ? List.of("unix:///run/skep/skep.sock") : hosts;
+    // Skep may hold Docker's default socket path
     String engineUrl = ActivatedSocket.resolveEngineAddress(engine);
     DaemonOptions options =
         new DaemonOptions(
@@ -89,8 +90,8 @@ final class DaemonCommand implements Callable<Integer> {
             defaultAdvertiseAddress,
             Optional.ofNullable(metrics).map(DaemonOptions::parseMetricsAddress));
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext log) {
-      RepeatedMessages.install(log);
-      FormerLoggers.installIn(log);
+      RepeatedMessages.install(log); // rate-limits repeated log messages
+      FormerLoggers.installIn(log); // keeps log configurations with old class names working
     }
     Daemon.run(options);
     return 0;

@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The networks of a task, grouped by how the task's node provides them.
  *
- * @param engineNetworks the engine's predefined networks, under the engine's names, and unknown
- *     networks
+ * @param engineNetworks the Docker Engine's predefined networks (by name), and unknown networks
  * @param nodeNetworks networks with a local driver, which the node creates itself
- * @param overlayNames the names of the overlay networks
  * @param overlays the attachments to overlay networks. Tasks created by early releases have no
  *     address in them, and run without them
  */

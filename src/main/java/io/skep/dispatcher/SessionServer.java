@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionServer extends AbstractBehavior<SessionServer.Message> {
   public sealed interface Message {}
 
-  /** This node became the leader, with this dispatcher. */
+  /** This node became the leader. The dispatcher is the actor that sends tasks to agents. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
   public record Follow() implements Message {}
@@ -65,9 +65,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   /** The nodes whose clocks are wrong, as found by the leader. */
   public record Clocks(Frame.Clocks clocks) implements Message {}
 
-  /**
-   * Sends a frame to the node's agent; the reply is whether this node leads and has its session.
-   */
+  /** Sends a frame to the node's agent; replies whether this node leads and has its session. */
   public record SendFrame(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
 
   /** Forwards a request to the node's agent. */
@@ -108,7 +106,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private Frame.@Nullable Managers managers;
   private Frame.Pace pace;
-  private String policyFingerprint;
+  private String policyFingerprint; // changes with the certificate policy
   private Frame.Clocks clocks = new Frame.Clocks(List.of());
 
   private SessionServer(
@@ -144,10 +142,8 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   /**
-   * Returns the manager's end of a session.
-   *
-   * @param peer the node that the client certificate identifies
-   * @param address the IP address from which it connects
+   * Returns the manager's end of a session. {@code peer} is the node that the client certificate
+   * identifies, and {@code address} the IP address from which it connects.
    */
   public static SessionActor<AgentMessage> sessionActor(
       ActorSystem<?> system, ActorRef<Message> server, NodeId peer, String address) {
@@ -218,7 +214,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
       sendPace(session);
     }
     sendManagersAndCell(node);
-    if (!clocks.apart().isEmpty()) {
+    if (!clocks.apart().isEmpty()) { // some clocks are skewed
       session.tell(new Send(clocks));
     }
     sendRole(node);
@@ -272,7 +268,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private void sendPace(ActorRef<AgentMessage> session) {
     session.tell(new Send(pace));
     if (!pace.equals(Frame.Pace.NORMAL)) {
-      session.tell(new Send(new Frame.StandBy()));
+      session.tell(new Send(new Frame.StandBy())); // keep spare sessions with the other managers
     }
   }
 
@@ -283,7 +279,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     if (session == null || all == null) {
       return;
     }
-    int cell = GossipCells.of(live.current(), node);
+    int cell = GossipCells.of(live.current(), node); // cell 0 has the managers
     String seed = cell == 0 ? all.gossip() : null;
     session.tell(
         new Send(

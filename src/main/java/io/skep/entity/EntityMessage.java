@@ -4,9 +4,8 @@ import io.skep.model.Meta;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The messages that an entity's actor receives; they never leave the leader's JVM.
- *
- * @param <C> the entity's commands
+ * The messages for the actor of an event-sourced entity, whose commands have the type {@code C}.
+ * They never leave the leader's JVM.
  */
 public sealed interface EntityMessage<C> {
   /** A command with its metadata; answered by {@link Decided} with the same number. */
@@ -16,7 +15,7 @@ public sealed interface EntityMessage<C> {
   /** Stops the actor; its state stays in the journal. */
   record Passivate<C>() implements EntityMessage<C> {}
 
-  /** Sent by the actor to itself when its {@link KnownState} has been read. */
+  /** Sent by the actor to itself when its state was read from {@link KnownState}, not replayed. */
   record Resume<C>() implements EntityMessage<C> {}
 
   /** The reply to the {@link Order} with this number. */

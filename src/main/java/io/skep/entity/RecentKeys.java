@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The deduplication keys of an entity's latest events, newest first. The limit exceeds the number
- * of records that a node resends in one batch.
+ * The keys of the latest audit records that an entity has stored, newest first, for detecting
+ * duplicates. The limit exceeds the number of records that a node resends in one batch.
  */
 public record RecentKeys(List<String> keys) {
   public static final RecentKeys NONE = new RecentKeys(List.of());

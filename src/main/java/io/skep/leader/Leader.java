@@ -42,13 +42,12 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   /** Reports when this node's earlier writes are complete. */
   public interface Writes {
     /**
-     * Completes when the result of each earlier write by this node is known, and the view includes
-     * all committed events.
+     * Completes when each earlier write by this node has a known result, and this node's copy of
+     * the swarm's state includes all committed events.
      */
     CompletionStage<?> settled();
   }
 
-  /** The delay before the leader's actors are restarted after a failure. */
   private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
   private final Function<Long, Behavior<Void>> termBehavior;
@@ -56,8 +55,8 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   private final Writes writes;
   private @Nullable ActorRef<Void> termActors;
   private long runningTerm;
-  private long leaderTerm;
-  private long settlingTerm;
+  private long leaderTerm; // the term in which this node leads; 0 if none
+  private long settlingTerm; // the term that waits for earlier writes; 0 if none
   private boolean stopRequested;
   private @Nullable CompletableFuture<Void> shutdown;
 
@@ -73,12 +72,9 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   }
 
   /**
-   * Creates the actor.
-   *
-   * @param termBehavior creates the behavior that runs during a term; it must register its {@link
-   *     Commands} with {@code commands}
-   * @param writes this node's writes. A term starts only after the writes of the previous term are
-   *     visible, because the leader's actors would otherwise repeat the same decisions
+   * Creates the actor. {@code termBehavior} creates the behavior that runs during a term, which
+   * must register its {@link Commands} with {@code commands}. A term starts only after this node's
+   * earlier writes are visible, because its actors would otherwise repeat the same decisions.
    */
   public static Behavior<Message> create(
       Function<Long, Behavior<Void>> termBehavior, LeaderCommands commands, Writes writes) {

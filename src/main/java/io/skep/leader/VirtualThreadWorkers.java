@@ -9,10 +9,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Runs the work of one of the leader's control loops on virtual threads.
- *
- * @param onFailure receives the uncaught exceptions of the threads
- * @param stopped completes when the loop stops, which cancels delayed work that has not started
+ * Runs the work of one of the leader's control loops on virtual threads. {@code stopped} completes
+ * when the loop stops, which cancels delayed work that has not started.
  */
 public record VirtualThreadWorkers(
     String name, Consumer<Throwable> onFailure, CompletableFuture<?> stopped) implements Workers {

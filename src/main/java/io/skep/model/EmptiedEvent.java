@@ -2,9 +2,7 @@ package io.skep.model;
 
 /**
  * Placeholder for an event whose content the history retention has deleted. That affects objects
- * that no longer exist, and the old scheduled runs and scalings of services.
- *
- * @param sha256 the hex hash of the deleted content, so that the log can still be verified
- * @param type the original event's stored type name, such as {@code service-updated}
+ * that no longer exist, and the old scheduled runs and scalings of services. It keeps the content's
+ * hex hash, so that the log can still be verified, and its type, such as {@code service-updated}.
  */
 public record EmptiedEvent(String sha256, String type) {}

@@ -47,7 +47,7 @@ public record Principal(String kind, String name) {
     return new Principal("system", component);
   }
 
-  /** Whether this is an API client. Only the manager that it is connected to knows it. */
+  /** Whether this is an API client, which only the manager that it is connected to can identify. */
   public boolean isClient() {
     return USER.equals(kind) || TCP.equals(kind) || isTask() || AUTHENTICATED_KINDS.contains(kind);
   }
@@ -57,7 +57,7 @@ public record Principal(String kind, String name) {
    * tokens and her certificates, {@code unix:bob}, {@code oidc:carol@example.org}.
    */
   public String subject() {
-    String localName = name.replaceFirst("@[a-z0-9]{25}$", "");
+    String localName = name.replaceFirst("@[a-z0-9]{25}$", ""); // drops the manager's id
     return switch (kind) {
       case USER -> "unix:" + localName.replaceFirst("\\(\\d+\\)$", "");
       case "certificate", "token" -> localName;

@@ -4,6 +4,6 @@ package io.skep.model;
 public interface SecretBox extends Decrypter {
   Sealed seal(String text);
 
-  /** Encrypts a payload with a key that only its object, such as {@code secret|ID}, uses. */
+  /** Encrypts a secret or config with a key that only this object ({@code secret|ID}) uses. */
   SealedBytes sealPayload(String object, byte[] payload);
 }

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the {@link SwarmState} in memory and writes changes to disk. */
+/** Holds this node's swarm membership ({@link SwarmState}) in memory and writes changes to disk. */
 public final class SwarmStateFile {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmStateFile.class);
 

@@ -7,7 +7,7 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.Set;
 
-/** A planner for simulations that treats every image sent between nodes as arriving instantly. */
+/** For simulations: immediately resumes each update that waits for its image to reach the nodes. */
 public record InstantImages() implements Planner<ServiceId> {
   @Override
   public String name() {

@@ -24,7 +24,7 @@ final class NodeInfo {
   private GenericPool generic;
   private long nanoCpusFree;
   private long memoryFree;
-  private int activeTasks;
+  private int activeTasks; // those that were not told to stop
   private final Map<ServiceId, Integer> activeByService = new HashMap<>();
   private final Map<HostModePort, Integer> ports = new HashMap<>();
 
@@ -70,7 +70,6 @@ final class NodeInfo {
     return node.isReady() && node.isActive();
   }
 
-  /** Whether the node is ready, and its availability is active. */
   boolean isAvailable() {
     return available;
   }
@@ -121,7 +120,7 @@ final class NodeInfo {
     return ports.containsKey(port);
   }
 
-  void add(Claim claim) {
+  void add(Claim claim) { // a claim is what one task occupies
     nanoCpusFree -= claim.reservation().nanoCpus();
     memoryFree -= claim.reservation().memoryBytes();
     generic.take(claim.generic());

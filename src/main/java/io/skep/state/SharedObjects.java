@@ -17,10 +17,11 @@ import org.pcollections.PMap;
 
 /**
  * The part of the swarm's state other than nodes, services and tasks: mostly objects that services
- * share. Does not contain removed objects.
+ * share. Does not contain removed objects. A {@link SealedPayload} is a secret or config.
  *
  * @param names the IDs of objects by kind and name
  * @param addresses the subnets of networks, and the addresses of services and tasks
+ * @param nodeNumbers the small numbers by which the routing mesh identifies nodes
  * @param homes the nodes that hold the local volumes of service slots
  * @param volumes the cluster (CSI) volumes
  * @param moves the moves of local volumes between nodes

@@ -15,18 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects, for a what-if report, on which node the newest task of each slot was, and when. */
 final class PlacementHistory implements RunStatistics.TaskListener {
-  /**
-   * A task's time on a node, until it ends or is told to stop.
-   *
-   * @param placed whether the task was placed during the observed period, not before it
-   */
+  /** A task's time on a node, until it ends or is told to stop. */
   record Interval(NodeId node, Instant from, Instant until, boolean placed) {}
 
   private record OpenInterval(TaskId task, NodeId node, Instant from, boolean placed) {}
 
   private final Map<Slot, List<Interval>> intervals = new HashMap<>();
   private final Map<Slot, OpenInterval> open = new HashMap<>();
-  private final long startIndex;
+  private final long startIndex; // the log index at which the observed period starts
 
   PlacementHistory(long startIndex) {
     this.startIndex = startIndex;

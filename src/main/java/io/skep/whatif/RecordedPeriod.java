@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.util.Iterator;
 
 /**
- * The period of the event log that a what-if analysis replays.
- *
- * @param view the swarm state at the start
- * @param events all events from the start to the end, in order; can be read only once
+ * The period of the event log that a what-if analysis replays. {@code view} is the swarm's state at
+ * the start; {@code events} are in order and can be read only once.
  */
 public record RecordedPeriod(
     SwarmView view, Instant start, Instant end, Iterator<LoggedEvent> events) {}

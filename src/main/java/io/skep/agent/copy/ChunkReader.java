@@ -4,9 +4,7 @@ import io.skep.agent.crypto.Sha256;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and hashes regular files in {@link FileChunk}s, skipping holes. Reusable for many files.
- */
+/** Reads and hashes regular files in {@link FileChunk}s, skipping holes. Reusable. */
 final class ChunkReader implements AutoCloseable {
   private final Sha256 hasher = Sha256.create();
   private final byte[] bytes = new byte[FileChunk.MAX_BYTES];
@@ -18,6 +16,7 @@ final class ChunkReader implements AutoCloseable {
   void begin(FileStatus status) {
     size = status.size();
     position = 0;
+    // a small file without holes needs no seek
     dataEnd = size <= FileChunk.MAX_BYTES && status.allocated() >= size ? size : 0;
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContentSender implements AutoCloseable {
   private final TreeSender.Pass pass;
-  private final Stamps stamps;
+  private final Stamps stamps; // timestamps by which the next pass detects changes
   private final ScratchFile chunkLists;
   private final DataOutputStream out;
   private final ChunkReader reader = new ChunkReader();
@@ -30,14 +30,14 @@ final class ContentSender implements AutoCloseable {
     pass.progress().accept(status.allocated());
   }
 
-  /** Sends a file, given the receiver's current version (or null); returns the new index entry. */
+  /** Sends a file and returns its new entry. {@code base} is the receiver's version, or null. */
   Entry send(String name, Inode inode, FileStatus status, String linkTarget, @Nullable Entry base)
       throws IOException {
-    long poolId = base == null ? 0 : base.poolId();
+    long poolId = base == null ? 0 : base.poolId(); // the number of the receiver's spare hard link
     if (!status.isRegular()) {
       Entry.Stamp stamp = stamps.beforeReading(inode, status);
       Attributes attributes = Attributes.of(inode, status, pass.owners());
-      Step.NODE.write(out, name);
+      Step.NODE.write(out, name); // a symbolic link or special file
       out.writeBoolean(base == null);
       Wire.writeText(out, linkTarget);
       out.writeLong(status.device());

@@ -42,9 +42,8 @@ final class ContainerNetworking {
   }
 
   /**
-   * Finds or creates the networks, and adds the first of them and the name servers to the body of
-   * the create request. Throws {@link EngineException} (refused) for a network that a container
-   * cannot join.
+   * Finds or creates the networks, and adds the first one and the name servers to the create
+   * request. Throws {@link EngineException} (refused) for a network that containers cannot join.
    */
   List<Attachment> prepare(ContainerRequest request, ObjectNode body) {
     String networkMode = request.options().get(ContainerOption.NETWORK);
@@ -94,7 +93,7 @@ final class ContainerNetworking {
                 request.name(),
                 body.path("Hostname").asText(""),
                 "eth" + attachments.size(),
-                request.mesh() ? 1 : 0);
+                request.mesh() ? 1 : 0); // the endpoint's GwPriority
         attachments.add(
             new Attachment(gateways.ensureNetworkFor(request.name()), DEFAULT_MODE, endpoint));
       }

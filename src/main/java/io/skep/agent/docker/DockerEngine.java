@@ -60,7 +60,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   private final EngineApi api;
   private final VolumeStore volumes;
-  private final boolean local;
+  private final boolean local; // whether the engine runs on this host
   private final List<GenericResource> resources;
   private final ManagedNetworks managedNetworks;
   private final ContainerNetworking networking;
@@ -68,10 +68,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final NetworkedContainers networkedContainers;
   private final EndingDetector endingDetector;
   private final UsageReader usage;
-  private final DockerExchange exchange;
+  private final DockerExchange exchange; // exports and imports images
   private final HostRoutes routes = new HostRoutes();
 
-  /** Cached until the event stream ends, because only an engine restart changes the value. */
+  /** User namespace and SELinux settings. Cached until an engine restart ends the event stream. */
   private volatile @Nullable Confinement confinement;
 
   /** Creates a client for {@code unix:///path} or {@code tcp://host:port}; connects lazily. */
@@ -223,7 +223,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public boolean hasImage(String image) {
+  public boolean hasImage(String image) { // a pinned image is deployed by ID, from no registry
     return PinnedImage.of(image)
         .map(exchange::hasPinnedTag)
         .orElseGet(() -> new RegistryImages(api).has(image));
@@ -344,6 +344,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public Optional<String> reuse(String previous, String name) {
     api.requireListening();
+    // The result names an outdated setting that prevents reusing the previous container.
     return managedNetworks.withLock(() -> new ContainerSwap(api, this).swap(previous, name));
   }
 

@@ -28,9 +28,7 @@ final class OverlayJson {
 
   /**
    * Builds an overlay's bridge, which has no address on the host and no route to the outside.
-   *
-   * @param name the network's name on the engine
-   * @param supportsIsolatedIpv6 whether the engine can also keep IPv6 addresses off the host
+   * {@code supportsIsolatedIpv6} is whether the engine can also keep IPv6 addresses off the host.
    */
   static ObjectNode of(OverlayNetwork network, String name, boolean supportsIsolatedIpv6) {
     ObjectNode body = bridge(name, OverlayNames.bridge(network.vxlan()), network.id());

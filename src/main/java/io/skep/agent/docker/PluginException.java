@@ -1,6 +1,6 @@
 package io.skep.agent.docker;
 
-/** A plugin gave no usable response. Has no cause, because its message might quote a secret. */
+/** A plugin gave no usable response. Carries no cause, since a cause might quote a secret. */
 final class PluginException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -9,13 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current state of a container on the engine.
+ * The current state of a container on the Docker Engine.
  *
  * @param image the image reference that the container was created with
  * @param startedAt when the container was last started; null if never
  * @param pid the PID of its first process; 0 if it is not running
  * @param error the engine's message if it could not be started, or empty
- * @param tty whether it has a TTY, so that its output is a single raw stream
  * @param hostPorts published ports, one entry for each address that a port is bound to
  * @param logDriver the name of its log driver; empty if unknown
  * @param failedCheckOutput the output of its health check if the last check failed; else empty

@@ -6,7 +6,7 @@ import io.skep.model.spec.node.Platform;
 import io.skep.model.spec.node.Resources;
 import java.util.List;
 
-/** The node description that every in-memory engine returns. */
+/** The node description that every simulated, in-memory container engine returns. */
 final class MemoryNode {
   static final NodeDescription DESCRIPTION =
       new NodeDescription(

@@ -56,7 +56,7 @@ final class Drain {
         : Awaited.REQUESTS;
   }
 
-  /** Whether an unhealthy task must still wait. Ignores its open requests, which may hang. */
+  /** Whether an unhealthy task must wait for nodes to drop it. Ignores requests, which may hang. */
   static boolean isWithdrawing(NetworkState state, String id, Duration elapsed, Duration timeout) {
     TaskEndpoint task = state.tasks().get(id);
     return elapsed.compareTo(WITHDRAWAL_DELAY) < 0
@@ -87,10 +87,8 @@ final class Drain {
   }
 
   /**
-   * Waits until a healthy task may be stopped.
-   *
-   * @param state is polled, because the other tasks may stop or fail too
-   * @param pid the main process of the task's container
+   * Waits until a healthy task, whose container has the main process {@code pid}, may be stopped.
+   * Polls the state, because the other tasks may stop or fail too.
    */
   static void awaitIdle(Supplier<NetworkState> state, String task, long pid, Duration timeout)
       throws InterruptedException {

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects failed tasks and hosts while the daemon has no session with a leader, by probing the
- * other hosts and answering their probes. Idle while there is a session. Thread-safe.
+ * Detects failed tasks and hosts while this node has no session with a leader, by probing the other
+ * hosts and answering their probes. Idle while there is a session. Thread-safe.
  */
 final class LeaderlessWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderlessWatch.class);

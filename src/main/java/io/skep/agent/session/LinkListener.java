@@ -4,10 +4,7 @@ import io.skep.protocol.Frame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Receives what managers send to this node, other than task assignments. Calls never overlap, and
- * must not block.
- */
+/** Receives what managers send to this node, except tasks. Calls never overlap; must not block. */
 public interface LinkListener {
   /** The managers, and the leader's gossip address. Worth storing for the next start. */
   void managers(Frame.Managers managers);

@@ -32,7 +32,7 @@ final class PolicyRequests {
     return new RolesGranted(body.path("subject").asText(), texts(body, "roles"));
   }
 
-  static ProtectionChanged protection(JsonNode body) {
+  static ProtectionChanged protection(JsonNode body) { // which actions need approval
     return new ProtectionChanged(texts(body, "rules"));
   }
 
@@ -70,7 +70,7 @@ final class PolicyRequests {
         .policy()
         .approval(context.nameOrId(), Instant.now())
         .orElseThrow(() -> new ApiException(404, notFoundMessage))
-        .asked();
+        .asked(); // the request that awaits approval
   }
 
   private static RequestActions actionsFor(RequestContext context, AccessEvent change)

@@ -12,7 +12,7 @@ import io.skep.audit.record.RequestLog;
 import java.io.IOException;
 import java.util.Set;
 
-/** Runs the access filter, then records the request for auditing as {@code routes.txt} says. */
+/** Runs the access filter, then audits the request as the route table {@code routes.txt} says. */
 public final class RecordingFilter implements RequestFilter {
   private final RequestFilter access;
   private final RequestRecorder recorder;
@@ -34,7 +34,7 @@ public final class RecordingFilter implements RequestFilter {
     access.apply(request);
     RouteRule rule = RouteRule.of(request);
     if (rule.kind() == Kind.HISTORY || request.target().path().startsWith("/skep/v1/why/")) {
-      recorder.flush();
+      recorder.flush(); // a client that reads the audit log should see all earlier requests
     }
     recorder.record(request, recording(rule, request.head().method(), request.target()));
   }

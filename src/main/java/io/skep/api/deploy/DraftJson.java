@@ -73,7 +73,7 @@ public record DraftJson(Draft draft, Masking masking) {
         .forEach(step -> service(services.addObject(), step, outcome));
     addWarnings(json);
     outcome.refusals().forEach(json.putArray("refusals")::add);
-    return json.put("whole", outcome.complete());
+    return json.put("whole", outcome.complete()); // whether the simulation ran to the end
   }
 
   /** Adds the warnings, and whether the files were read as Compose or as stack files. */
@@ -109,7 +109,7 @@ public record DraftJson(Draft draft, Masking masking) {
     draft.changes().created().forEach(each -> add.accept("create", each));
     draft.changes().volumes().forEach(each -> add.accept("create", each.object()));
     draft.changes().payloads().stream()
-        .filter(each -> each.from() != null)
+        .filter(each -> each.from() != null) // existing secrets and configs
         .forEach(each -> add.accept("relabel", each.object()));
     draft.changes().removals().forEach(each -> add.accept("remove", each));
     BiConsumer<String, ContainerStep> addContainer =
@@ -125,10 +125,11 @@ public record DraftJson(Draft draft, Masking masking) {
   }
 
   private void service(ObjectNode json, ServiceStep step, DeploymentForecast.Outcome outcome) {
+    // "told": a one-line summary
     json.put("name", step.name()).put("action", step.action().apiName()).put("told", summary(step));
     json.set("differences", Difference.json(differences(step)));
     step.dependencies().stream().map(Dependency::service).forEach(json.putArray("after")::add);
-    ArrayNode moves = json.putArray("moves");
+    ArrayNode moves = json.putArray("moves"); // the simulated task starts and stops
     DisplayNames names = new DisplayNames(draft.view());
     for (Forecast.Action move : outcome.moves().getOrDefault(step.name(), List.of())) {
       ObjectNode each =

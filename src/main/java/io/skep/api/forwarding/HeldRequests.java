@@ -31,11 +31,8 @@ final class HeldRequests {
   private record Held(CompletableFuture<Void> released, long deadline) {}
 
   /**
-   * Adds a request to the queue.
-   *
-   * @param deadline in terms of {@link System#nanoTime()}; the request is released then at the
-   *     latest
-   * @return completes, on another thread, when the request is released
+   * Queues a request. The result completes on another thread when the request is released, at the
+   * latest at the deadline (a {@link System#nanoTime} value).
    */
   CompletionStage<Void> hold(long deadline) {
     Held held = new Held(new CompletableFuture<>(), deadline);

@@ -59,10 +59,7 @@ public final class Gate {
     this.lifecycle = lifecycle;
   }
 
-  /**
-   * Returns the swarm. If this node is not a manager, throws {@link ApiException} 503 with Swarm's
-   * message.
-   */
+  /** Returns the swarm; throws {@link ApiException} 503 if this node is not a manager. */
   public ActiveSwarm manager() {
     return lifecycle.manager().orElseThrow(this::noManager);
   }
@@ -100,18 +97,12 @@ public final class Gate {
             .orElse(request.receivedAt());
   }
 
-  /**
-   * Returns the view at a past moment. Fails with {@link ApiException} 404 if there was no swarm
-   * then, and 400 if the moment is in the future.
-   */
+  /** Returns a past view. Fails with status 404 before the swarm existed, 400 in the future. */
   public CompletionStage<SwarmView> view(AsOf moment, ApiRequest request) {
     return PastViews.at(manager(), moment, request);
   }
 
-  /**
-   * Returns the view at the start of a period. A start before the oldest state that can still be
-   * restored is moved up to that state.
-   */
+  /** Like {@link #view}, but a moment that is too old gives the oldest view that is available. */
   public CompletionStage<SwarmView> viewAtStart(AsOf moment, ApiRequest request) {
     return index(moment, request)
         .thenCompose(
@@ -122,10 +113,7 @@ public final class Gate {
                     request));
   }
 
-  /**
-   * Returns the index of the last event at a moment. Fails with {@link ApiException} 400 if the
-   * moment is in the future.
-   */
+  /** Returns the index of the last event at a moment. Fails with status 400 in the future. */
   public CompletionStage<Long> index(AsOf moment, ApiRequest request) {
     return PastViews.index(manager(), moment, request);
   }
@@ -151,10 +139,7 @@ public final class Gate {
     return request -> (request.isDryRun() ? local : onLeader).handle(request);
   }
 
-  /**
-   * Wraps a handler so that it runs on the leader. On a node that is not a manager, it runs locally
-   * and reports the error.
-   */
+  /** Wraps a handler to run on the leader; on a non-manager it runs locally, to report that. */
   public Handler onLeader(Handler handler) {
     return request ->
         mayFreeSpace(request)
@@ -264,10 +249,7 @@ public final class Gate {
     return acceptsStale(request) ? CompletableFuture.completedStage(null) : upToDate(lifecycle);
   }
 
-  /**
-   * Like {@link #upToDate(ApiRequest)}, without a request. Fails if this manager has not read its
-   * log yet.
-   */
+  /** Like {@link #upToDate(ApiRequest)}; fails if this manager has not read its log yet. */
   public static CompletionStage<Void> upToDate(SwarmLifecycle lifecycle) {
     ActiveSwarm swarm = lifecycle.manager().orElse(null);
     if (swarm != null) {

@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
 /**
  * Resolves the name or id in a history request to an object, which may have been removed. May read
  * from disk.
- *
- * @see ObjectNames
  */
 public final class HistoryLookup {
   /** Header with the comma-separated ids of previous objects of the same name, newest first. */
@@ -53,10 +51,8 @@ public final class HistoryLookup {
   }
 
   /**
-   * Adds the {@link #PREVIOUS_IDS_HEADER} header to a response, if the client gave a name that
-   * other objects had before.
-   *
-   * @param visible whether the client may know of such an object
+   * Adds {@link #PREVIOUS_IDS_HEADER} if the client gave a name that other objects had before.
+   * Lists only the objects that the client may know of, as decided by {@code visible}.
    */
   public ApiResponse withPreviousIds(
       ApiResponse response, NamedObject object, String nameOrId, Predicate<NamedObject> visible) {

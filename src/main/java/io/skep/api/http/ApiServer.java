@@ -26,10 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server of the Docker API, on unix sockets and TCP ports.
- *
- * <p>Each connection has its own virtual thread. Requests that match a route are handled here, all
- * others are passed to the engine.
+ * The HTTP server of the Docker API, on unix sockets and TCP ports. Each connection has its own
+ * virtual thread. Requests that match no route are passed to the Docker Engine.
  */
 public final class ApiServer implements AutoCloseable {
 
@@ -60,10 +58,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Starts the server.
-   *
-   * @param addresses at least one; a stale unix socket is replaced
-   * @throws IOException if an address cannot be bound; none stays open then
+   * Starts the server on at least one address, replacing a stale unix socket. If an address cannot
+   * be bound, it throws and leaves none open.
    */
   public static ApiServer start(
       ActorSystem<?> system,
@@ -87,10 +83,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Serves routes without authentication and without an engine behind them.
-   *
-   * @param routes must be read-only and must not reveal secrets
-   * @throws IOException if the address cannot be bound
+   * Serves routes without authentication and without a Docker Engine behind them. The routes must
+   * be read-only and must not reveal secrets.
    */
   public static ApiServer startPublic(
       ActorSystem<?> system, ListenAddress.Tcp address, Router routes) throws IOException {
@@ -116,12 +110,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Opens a port whose clients must authenticate.
-   *
-   * @param tls supplies the context for each connection, or empty to refuse the connection; null
-   *     for a port without TLS, which must be on loopback
-   * @return the bound address
-   * @throws IOException if the address cannot be bound
+   * Opens a port whose clients must authenticate, and returns the bound address. {@code tls} gives
+   * each connection's context, or empty to refuse it; null means no TLS, on loopback only.
    */
   public ListenAddress addAuthenticatedPort(
       ListenAddress.Tcp address, @Nullable Supplier<Optional<SSLContext>> tls) throws IOException {
@@ -172,6 +162,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private void serve(Listener.Accepted accepted) {
+    // local: a socket that needs no authentication
     serve(accepted, new ApiPeer(accepted.principal(), true, null));
   }
 
@@ -213,9 +204,8 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Stops listening, waits for responses in progress, and ends all streams.
-   *
-   * <p>Connections accept no further requests. Those that are still open after two seconds are cut.
+   * Stops listening and accepting requests, waits for responses in progress, and ends all streams.
+   * Connections that are still open after two seconds are cut.
    */
   @Override
   public void close() {
@@ -233,11 +223,7 @@ public final class ApiServer implements AutoCloseable {
     clients.keySet().forEach(SocketDuplex::close);
   }
 
-  /**
-   * Sets the group of the unix sockets. If no such group exists, they keep the docker group.
-   *
-   * @throws IOException if this process may not change the group
-   */
+  /** Sets the group of the unix sockets. If no such group exists, they keep the docker group. */
   public void setSocketGroup(String group) throws IOException {
     for (ListenAddress address : addresses()) {
       if (address instanceof ListenAddress.Unix unix) {

@@ -13,10 +13,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
 import jdk.net.ExtendedSocketOptions;
 
-/**
- * Identifies the client of a connection: by its user on unix sockets, as reported by the kernel,
- * else by its address.
- */
+/** Identifies a client: on unix sockets by its user, as the kernel reports, else by its address. */
 final class PeerPrincipal {
 
   private static final Path PASSWD_FILE = Path.of("/etc/passwd");

@@ -22,13 +22,11 @@ public final class DowngradedRoutes {
   private DowngradedRoutes() {}
 
   /**
-   * Adds the routes. If the engine supports the requested version, requests are passed on
-   * unchanged.
+   * Adds the routes; they pass a request on unchanged if the engine supports its version.
    *
    * @param wrapList wraps the handler that lists containers
    * @param wrapCreate wraps the handler that creates containers
-   * @param sparedVolumes returns the volumes that a prune must skip; its argument is whether the
-   *     prune includes named volumes
+   * @param sparedVolumes the volumes that a prune must skip, given whether it includes named ones
    */
   public static void add(
       Router.Builder routes,

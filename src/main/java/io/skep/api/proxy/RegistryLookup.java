@@ -43,10 +43,8 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   }
 
   /**
-   * Returns the current digest of an image, with the node's own login where a pull would use it.
-   *
-   * @param auth value of the {@code X-Registry-Auth} header; empty for none
-   * @return fails if the registry does not provide it
+   * Returns the current digest of an image, using the node's own login where a pull would. The
+   * client's login may be empty. Fails if the registry does not provide the digest.
    */
   public CompletionStage<String> digest(String image, String auth) {
     return CompletableFuture.supplyAsync(() -> selectLogin(image, auth), Thread::startVirtualThread)
@@ -95,7 +93,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   @Override
   public Verdict check(String image, String login) {
     if (PinnedImage.of(image).isPresent()) {
-      return Verdict.UNKNOWN; // An image pinned on a node is in no registry.
+      return Verdict.UNKNOWN; // An image deployed by its ID is in no registry.
     }
     try {
       var _ = await(requestDigest(image, login), LOGIN_CHECK_TIMEOUT_SECONDS);

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The container of a one-off task on its node's engine. Blocks, and throws {@link ApiException} if
- * the engine refuses or cannot be reached.
+ * The container of a one-off task ({@code skep run}) on its node's Docker Engine. Blocks, and
+ * throws {@link ApiException} if the engine refuses or cannot be reached.
  */
 record RunContainer(PassThrough engine, boolean isLocal, String name) {
   /** The engine cannot disable detach keys, and its default would swallow Ctrl-P in editors. */

@@ -20,7 +20,11 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** {@code GET /skep/v1/timeline}: a page of the swarm's events for the dashboard. */
+/**
+ * {@code GET /skep/v1/timeline}: a page of the swarm's events for the dashboard. "Actions" are
+ * changes that users requested; "routine" counts the skipped events of normal operation. The
+ * "horizon" is the oldest event from which the history is complete.
+ */
 public record TimelineRoute(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/timeline", gate.localRead(this::respond));
@@ -31,7 +35,7 @@ public record TimelineRoute(Gate gate) {
     if (!show.matches("highlights|actions|all")) {
       throw new ApiException(400, "show: " + show + " (expected: highlights, actions or all)");
     }
-    QueryPools.Kind kind =
+    QueryPools.Kind kind = // selects the thread pool
         show.equals("actions") ? QueryPools.Kind.PAST : QueryPools.Kind.OVERVIEWS;
     return gate.manager()
         .questions()
@@ -89,6 +93,7 @@ public record TimelineRoute(Gate gate) {
             .put("subject", entry.subject())
             .put("what", entry.what())
             .put("routine", entry.routine());
+    // equal for repeats of a failure
     return entry.role() == EventRole.FAILURE ? json.put("series", entry.series()) : json;
   }
 }

@@ -43,6 +43,7 @@ public record ReleaseRoute(Gate gate, Idempotency idempotency) {
   private static CompletionStage<ApiResponse> release(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     JsonNode body = parseBody(request);
+    // without detaching through the CSI driver
     boolean withoutDriver = body.path("withoutDriver").asBoolean();
     SwarmView view = swarm.view().current();
     ObjectLookup.Found<VolumeId, Volume> volume = VolumeLookup.findIncludingRemoved(view, nameOrId);
@@ -60,7 +61,7 @@ public record ReleaseRoute(Gate gate, Idempotency idempotency) {
       nodes.addObject().put("id", each.node().value()).put("name", each.host().hostname());
       VolumeCommand command =
           new VolumeCommand.ReleaseVolume(
-              each.epoch(),
+              each.epoch(), // identifies this attachment
               new VolumeEvent.VolumeReleased(each.node(), "on request", withoutDriver));
       sent =
           sent.thenCompose(

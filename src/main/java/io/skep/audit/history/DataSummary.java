@@ -5,7 +5,7 @@ import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.DataPolicy;
 import java.util.stream.Collectors;
 
-/** Summarizes, for users, the events about the data in services' local volumes. */
+/** Summarizes, for users, the events about the data in the local volumes of service replicas. */
 final class DataSummary {
   private DataSummary() {}
 
@@ -56,7 +56,7 @@ final class DataSummary {
           "was replaced by another volume of its name, which " + it.state().describe("");
       case DataEvent.VolumeSeen it -> it.state().describe("");
       case DataEvent.VolumeLost it -> it.state().describe(it.movedTo());
-      case DataEvent.VolumeGivenUp it ->
+      case DataEvent.VolumeGivenUp it -> // asked: by an operator
           "starts empty, " + (it.asked() ? "as asked" : "by the policy " + DataPolicy.LABEL);
       case DataEvent.VolumeDropped _ -> "is gone, and no service needs it";
       case DataEvent.SecondWritersSeen it ->

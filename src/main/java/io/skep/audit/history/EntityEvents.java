@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Random access to one entity's events by sequence number. Events that retention has removed are
- * missing or have no content. May read from disk.
+ * Random access to the events of one entity (an object such as a service) by sequence number.
+ * Events that history retention has removed are missing or have no content. May read from disk.
  */
 public interface EntityEvents {
   /** Returns the highest sequence number; 0 if there was no event. */
@@ -38,14 +38,14 @@ public interface EntityEvents {
       StoredEvent event = all.next();
       first = event.sequenceNr() == previous + 1 ? first : event.sequenceNr();
       previous = event.sequenceNr();
-      if (event.place() == EventPlace.LIVE) {
+      if (event.place() == EventPlace.LIVE) { // past the archived range
         break;
       }
     }
     return first;
   }
 
-  /** Returns a view without the events below a sequence number. */
+  /** Returns these events without those below a sequence number. */
   default EntityEvents since(long lowest) {
     EntityEvents all = this;
     return new EntityEvents() {
@@ -72,8 +72,7 @@ public interface EntityEvents {
 
   /**
    * Streams the events backwards, down to {@code lowest}, optimized for callers that stop early.
-   *
-   * @param extract extracts what the caller needs, because whole events may be too large to buffer
+   * Buffers only what {@code extract} returns, because whole events may be too large.
    */
   default <T> Stream<T> backFrom(
       long sequenceNr, long lowest, Function<StoredEvent, Optional<T>> extract) {
@@ -117,7 +116,7 @@ public interface EntityEvents {
     };
   }
 
-  /** Returns a view that runs a check before each read. The check aborts the read by throwing. */
+  /** Returns these events with a check before each read. The check aborts the read by throwing. */
   default EntityEvents checkedBy(Runnable check) {
     EntityEvents all = this;
     return new EntityEvents() {

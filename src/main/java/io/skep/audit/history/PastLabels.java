@@ -25,10 +25,8 @@ final class PastLabels {
   private static final int MAX_CACHE_SIZE = 10_000;
 
   /**
-   * An object's cached labels for the log indexes between two of its consecutive events.
-   *
-   * @param sequenceNr the sequence number of the earlier event
-   * @param until the last index that is known to precede the later event
+   * An object's labels from the log index of its event {@code sequenceNr} until the last index that
+   * is known to precede its next event.
    */
   private record LabelSpan(
       long sequenceNr, long from, long until, Optional<Map<String, String>> labels) {}

@@ -22,8 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The leader's work on the stored output of failed tasks during one Raft term: it collects the
- * output, replicates it to the other managers, expires it, and serves requests. Thread-safe.
+ * The leader's work on the stored output (last log lines) of failed tasks during one Raft term: it
+ * collects the output, replicates it to the other managers, expires it, and serves requests. Reads
+ * and removals first wait until the copies of a majority of managers are merged. Thread-safe.
  */
 final class OutputTerm implements ViewListener {
   private static final Duration MAJORITY_TIMEOUT = Duration.ofSeconds(10);

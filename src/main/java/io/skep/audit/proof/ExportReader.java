@@ -39,7 +39,7 @@ final class ExportReader {
   /** An event outside the exported range, included because later events depend on it. */
   record Kept(Event event) implements Line {}
 
-  /** Any other line: the header, a tile of hashes or a signature. */
+  /** Any other line: the header, a group of Merkle tree hashes, or a signature. */
   record Other(JsonNode json, String text) implements Line {
     /** Whether this line equals the given bytes exactly, with no extra fields. */
     boolean matches(byte[] line) {
@@ -126,7 +126,7 @@ final class ExportReader {
         lastEventIndex++;
         return event;
       }
-      if (line.startsWith(ExportLines.KEPT_PREFIX)) {
+      if (line.startsWith(ExportLines.KEPT_PREFIX)) { // an event outside the range
         return new Kept(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
       }
       return line.length() > MAX_JSON_LINE_LENGTH
@@ -138,7 +138,7 @@ final class ExportReader {
   }
 
   private static Event parseEvent(String line, int start) {
-    if (line.endsWith(ExportLines.EMPTIED_SUFFIX)) {
+    if (line.endsWith(ExportLines.EMPTIED_SUFFIX)) { // the payload was removed
       int end = line.length() - ExportLines.EMPTIED_SUFFIX.length();
       return new Event(bytes(line.substring(start, end)), null);
     }

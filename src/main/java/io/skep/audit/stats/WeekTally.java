@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The sums that become a {@link ServiceWeek}; times in milliseconds. */
 final class WeekTally {
-  long desiredMillis;
-  long availableMillis;
+  long desiredMillis; // while at least one task should run
+  long availableMillis; // the part of that time in which at least one ran
   long completeMillis;
   long restarts;
   long updates;
   long failedUpdates;
-  final Durations recoveries = new Durations();
+  final Durations recoveries = new Durations(); // how long each failure lasted
   @Nullable Instant failingSince;
 
   boolean isEmpty() {

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up the specs of the objects in a view of the swarm, whatever their kind. */
+/** Looks up the specs of objects of any kind in a snapshot of the swarm's state (a view). */
 record Specs(SwarmView view) {
   /** The spec of an object, and the version that an update must name. */
   record VersionedSpec(Record spec, long version) {}
@@ -51,7 +51,7 @@ record Specs(SwarmView view) {
           EXEC,
           HISTORY,
           TERM ->
-          Optional.empty();
+          Optional.empty(); // kinds whose specs, if any, are not looked up
     };
   }
 

@@ -61,10 +61,8 @@ final class StackConfig {
   }
 
   /**
-   * Returns the parsed files in the form that Compose would print.
-   *
-   * @param composeModel Compose's model of the same files, or a missing node; supplies the host
-   *     addresses of ports, which the CLI drops
+   * Returns the parsed files as Compose would print them. The Docker CLI drops the host addresses
+   * of ports, so they come from {@code composeModel}: Compose's output, or a missing node.
    */
   ObjectNode model(JsonNode composeModel) throws IOException {
     ObjectNode model =

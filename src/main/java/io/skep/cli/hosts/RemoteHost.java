@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A host reached as root over SSH: runs scripts there and calls its daemon. Thread-safe. */
+/** A host reached as root over SSH: runs scripts there and calls its Skep daemon. Thread-safe. */
 final class RemoteHost implements AutoCloseable {
   private static final Duration DAEMON_START_TIMEOUT = Duration.ofMinutes(10);
 
@@ -123,7 +123,7 @@ final class RemoteHost implements AutoCloseable {
         facts
             .with(HostFacts.CLOCK_OFFSET, String.valueOf(offset))
             .with(HostFacts.SSH_ADDRESS, shell.serverAddress());
-    if (!facts.has("skep")) {
+    if (!facts.has("skep")) { // Skep is not installed
       return facts;
     }
     // A join started by an interrupted run may still be in progress.
@@ -170,6 +170,7 @@ final class RemoteHost implements AutoCloseable {
       return requests.apply(api);
     } catch (CommandFailed failure) {
       throw new CommandFailed(
+          // 0: no HTTP response
           login() + ": " + (failure.status() == 0 ? "Skep does not answer" : failure.getMessage()),
           failure.status());
     }

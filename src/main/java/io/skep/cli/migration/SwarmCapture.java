@@ -40,10 +40,8 @@ final class SwarmCapture {
   @Nullable Path secretFiles;
 
   /**
-   * Returns the swarm's current state.
-   *
-   * @param previous an earlier capture, whose secret values and join tokens are reused, because
-   *     other hosts may already be waiting with those tokens
+   * Returns the swarm's current state. Reuses the secret values and the identity (CA and join
+   * tokens) of a previous capture, because other hosts may already be waiting with those tokens.
    */
   SavedSwarm read(MigratingHost host, Optional<SavedSwarm> previous) throws IOException {
     JsonNode membership = host.docker().info();

@@ -19,7 +19,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data volumes}: lists the local volumes of services, with their old copies. */
+/**
+ * {@code skep data volumes}: lists the local volumes of services, with the outdated copies that
+ * were set aside. A volume's "users" are the service slots that mount it; its "policy" says when
+ * they may start on another node without their data.
+ */
 @Command(
     name = "volumes",
     description =
@@ -69,6 +73,7 @@ final class VolumeList implements Runnable {
       if (!volume.path("problem").asText().isEmpty()) {
         out.println();
         out.println(PlainText.line(volume.path("problem").asText()));
+        // remedies
         volume.path("next").forEach(next -> out.println("  " + PlainText.line(next.asText())));
       }
     }
@@ -98,7 +103,7 @@ final class VolumeList implements Runnable {
         + node(copy)
         + (copy.has("bytes")
             ? " (" + size(copy) + ")"
-            : state.matches("filled|unknown") ? "" : " (" + state + ")");
+            : state.matches("filled|unknown") ? "" : " (" + state + ")"); // filled: it has files
   }
 
   private static String node(JsonNode copy) {

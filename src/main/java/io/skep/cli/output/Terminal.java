@@ -57,7 +57,6 @@ public final class Terminal extends PrintWriter {
     }
   }
 
-  /** Whether the process is attached to a terminal. */
   @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null if output is redirected.
   public static boolean isAttached() {
     Console console = System.console();

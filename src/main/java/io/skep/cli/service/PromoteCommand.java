@@ -56,7 +56,7 @@ public final class PromoteCommand implements Runnable {
     String path =
         "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision);
     try (ApiClient api = options.stream()) {
-      if (consent.needsPreview(ScriptBehavior.ACTS)) {
+      if (consent.needsPreview(ScriptBehavior.ACTS)) { // a script is not asked
         JsonNode plan =
             api.post(
                 path + (revision == null ? "?" : "&") + "dryRun=true",

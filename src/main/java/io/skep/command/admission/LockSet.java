@@ -3,16 +3,16 @@ package io.skep.command.admission;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects the locks of one command. Lock names appear in messages to users. */
+/** Collects a command's locks, which hold off conflicting commands. Users see the locks' names. */
 final class LockSet {
   private final String objectId;
-  private final Map<String, String> modes = new TreeMap<>();
+  private final Map<String, String> modes = new TreeMap<>(); // by the name of the lock
 
   LockSet(String objectId) {
     this.objectId = objectId;
   }
 
-  /** Adds an exclusive lock. Commands to the same object share it; their entity serializes them. */
+  /** Adds a lock that only commands to the same object share, as these run one at a time anyway. */
   LockSet exclusive(String name) {
     modes.put(name, objectId);
     return this;

@@ -15,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a node's addresses to the leader. The methods block. */
+/** Reports a node's addresses to the leader, which confirms with {@link Noted}. Methods block. */
 record AddressReport(ControlClient client) {
   /** Needed because a manager's old address may drop connections instead of refusing them. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
@@ -25,7 +25,7 @@ record AddressReport(ControlClient client) {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** The managers' response about a node's addresses. */
+  /** The managers' response to a {@link Moved} request, which has a node's current addresses. */
   sealed interface Response {}
 
   /** The leader, at the given address, already has the node's addresses. */

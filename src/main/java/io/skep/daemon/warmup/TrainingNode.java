@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon with simulated containers, and its API client, for {@link StartupCacheTraining}. */
+/** A Skep daemon with simulated containers and an API client, run to build the CDS archive. */
 final class TrainingNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrainingNode.class);
   private static final Set<Integer> RAFT_PORTS = ConcurrentHashMap.newKeySet();

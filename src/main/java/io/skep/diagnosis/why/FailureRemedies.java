@@ -20,10 +20,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The remedies that {@code skep why} suggests for a task's error.
- *
- * @param fixes the commands to run; empty if the error does not suggest any
- * @param avoids whether a task with another spec would avoid the same failure
+ * The remedies that {@code skep why} suggests for a task's error: the commands to run, if any, and
+ * a test of whether a task with another spec would avoid the same failure.
  */
 record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
   private static final String MISSING_PATH_ERROR = "bind source path does not exist: ";
@@ -32,7 +30,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
     Ending ending = task.status().ending();
     if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
-      // Rebuild, because no registry has the image, and earlier builds were on the same hosts.
+      // Deployed by ID: no registry has the image, and earlier builds were on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
       return new FailureRemedies(
           List.of(

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Events of a deployment of a stack. Its changes to other objects are those objects' events. */
 public sealed interface DeploymentEvent {
   /**
-   * A user requested these changes.
-   *
-   * @param labels the labels common to all its services; they decide who may see the deployment
+   * A user requested these changes. The {@code labels}, which are common to all the stack's
+   * services, decide who may see the deployment.
    */
   record DeploymentStarted(DeploymentSpec spec, Map<String, String> labels, StackChanges changes)
       implements DeploymentEvent {
@@ -21,28 +20,19 @@ public sealed interface DeploymentEvent {
   }
 
   /**
-   * The deployment is done with an object.
-   *
-   * @param object the name of a service, or the kind and name of another object
-   * @param back whether the step is part of the rollback
-   * @param problem why the step failed; null on success
+   * The deployment is done with an object: a service's name, or another object's kind and name.
+   * {@code back} is whether the step belongs to the rollback; {@code problem} is null on success.
    */
   record StepFinished(String object, boolean back, @Nullable String problem)
       implements DeploymentEvent {}
 
-  /**
-   * The rollout was aborted.
-   *
-   * @param service the service that failed; null if no service caused the failure
-   */
+  /** The rollout was aborted. {@code service} is the one that failed; null if none did. */
   record DeploymentFailed(String reason, @Nullable ServiceId service) implements DeploymentEvent {}
 
   /**
-   * The rollout or the rollback is complete.
-   *
-   * @param discarded the persistence ids of the secrets and configs that the deployment was to
-   *     create and that do not exist, so that their keys are destroyed even if they were never
-   *     created
+   * The rollout or the rollback is complete. {@code discarded} has the persistence ids of the
+   * secrets and configs that the deployment was to create and that do not exist, so that their keys
+   * are destroyed even if they were never created.
    */
   record DeploymentEnded(DeploymentState outcome, List<String> discarded)
       implements DeploymentEvent {

@@ -17,8 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decider of a move of local volumes to other nodes. Each part, a group of volumes that move
- * together, is either moved or aborted, whichever event is stored first.
+ * The state machine of a move of local volumes to other nodes. Each part, a group of volumes that
+ * move together, is either moved or aborted, whichever event is stored first. A moved part is
+ * "untidy" until the source node has renamed its outdated copy ({@code OldCopyKept}).
  */
 public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, Move> {
   private static final int MAX_REASON_LENGTH = 2_000;
@@ -62,6 +63,7 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
     }
     List<Integer> partsToRename = new ArrayList<>(state.untidy());
     Map<String, String> oldCopies = new HashMap<>(state.oldCopies());
+    // new names of volumes that were in the way
     Map<String, String> replaced = new HashMap<>(state.replaced());
     if (event instanceof MoveEvent.DataMoved moved) {
       partsToRename.add(moved.part());

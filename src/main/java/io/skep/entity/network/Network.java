@@ -8,10 +8,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The state of a network.
- *
- * @param containers the connected containers that belong to no task, by {@link
- *     ContainerEndpoint#container}
+ * The state of a network. {@code containers} has the connected containers that belong to no task,
+ * keyed by {@link ContainerEndpoint#container}.
  */
 public record Network(
     NetworkSpec spec,

@@ -97,7 +97,6 @@ public record Node(
     return Availability.ACTIVE.is(spec.availability());
   }
 
-  /** Whether the node is drained: its tasks must be moved to others. */
   public boolean isDrained() {
     return Availability.DRAIN.is(spec.availability());
   }

@@ -17,13 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for one secret or config: its payload never changes, only its labels do.
- *
- * @param kind {@code secret} or {@code config}, for messages
- * @param created creates the event for a creation
- * @param updated creates the event for new labels
- * @param removed the event for a removal
- * @param <E> the events of this kind
+ * The rules for one secret or config. Its payload (content) is stored "sealed" (encrypted) and
+ * never changes; only its labels do. {@code created}, {@code updated} and {@code removed} supply
+ * the events, whose type is {@code E}.
  */
 public record PayloadRules<E>(
     EntityKind kind,
@@ -85,11 +81,6 @@ public record PayloadRules<E>(
         before.spec(), before.sealed(), before.revision(), before.createdAt(), meta.time(), true);
   }
 
-  /**
-   * Returns the state.
-   *
-   * @throws IllegalStateException if the object was never created
-   */
   private SealedPayload requireCreated(@Nullable SealedPayload state) {
     if (state == null) {
       throw new IllegalStateException(kind + " " + id + ": does not start with its creation");

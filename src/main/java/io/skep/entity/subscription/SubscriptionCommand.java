@@ -6,15 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands to a subscription to the swarm's events. An index is a position in the event log. */
 public sealed interface SubscriptionCommand {
-  /** Creates the subscription. The admission rules have checked that its name is free. */
+  /**
+   * Creates the subscription, whose name is known to be free. Delivery begins after the index
+   * {@code after}. The encrypted secret signs the requests to the webhook.
+   */
   record CreateSubscription(SubscriptionSpec spec, long after, @Nullable SealedBytes secret)
       implements SubscriptionCommand {}
 
   /**
-   * Confirms receipt of all events up to this index; a lower one than before has no effect.
-   *
-   * @param atOnce whether this and all earlier acknowledgements must be stored before the reply;
-   *     otherwise it is batched with later ones
+   * Confirms receipt of all events up to this index; a lower one than before has no effect. If
+   * {@code unbatched}, it is stored before the reply, together with all earlier ones.
    */
   record Acknowledge(long index, boolean atOnce) implements SubscriptionCommand {}
 

@@ -16,10 +16,8 @@ public final class AgeKeys {
   private AgeKeys() {}
 
   /**
-   * Returns the secret keys in a file and ignores the text around them, so that the file may be the
-   * output of {@code skep backup} (also with {@code --json}) or {@code age-keygen}, or free text.
-   *
-   * @throws IOException if the file has no secret key
+   * Returns the secret keys in a file, and throws if there is none. Ignores all other text, so the
+   * file may be the output of {@code skep backup}, even as JSON, or of {@code age-keygen}.
    */
   public static List<String> secretKeys(Path file) throws IOException {
     List<String> keys =
@@ -35,10 +33,8 @@ public final class AgeKeys {
   }
 
   /**
-   * Returns the public keys in a file with one key per line; comments begin with {@code #}.
-   *
-   * @throws IOException if there is no key or a line is invalid. Skipping the line would leave its
-   *     recipient unable to decrypt the backup
+   * Returns the public keys in a file, one per line; {@code #} begins a comment. Throws if there is
+   * none, or for an invalid line: skipping it would leave its recipient unable to decrypt.
    */
   public static List<String> recipients(Path file) throws IOException {
     List<String> lines = TextFile.readAscii(file).lines().toList();

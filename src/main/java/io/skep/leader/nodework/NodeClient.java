@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one job's requests to the agents of nodes, and decides for how long a node that does not
- * answer is worth retrying. Thread-safe.
+ * Sends the requests of one background job of the leader to the agents of nodes, and decides for
+ * how long a node that does not answer is worth retrying. Thread-safe.
  */
 public final class NodeClient {
   static final String NO_ANSWER = "it does not answer";
@@ -35,17 +35,14 @@ public final class NodeClient {
   private static final Duration SLOW_TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * The outcome of a request.
-   *
-   * @param answer null if no answer of the expected type arrived
-   * @param error why there is no answer
-   * @param isWorthRetrying whether there is no answer and the node's retry timeout has not expired
+   * The outcome of a request. Without an answer of the expected type, {@code error} says why, and
+   * {@code isWorthRetrying} is whether the node's retry timeout has not expired yet.
    */
   record Reply<A>(@Nullable A answer, String error, boolean isWorthRetrying) {}
 
   private final NodeJob job;
   private final AgentQuestions agents;
-  private final Feature feature;
+  private final Feature feature; // what the node's release must support
 
   /** Per node, the nanoTime of the first unanswered request since the node's last answer. */
   private final Map<NodeId, Long> silentSince = new ConcurrentHashMap<>();

@@ -309,7 +309,7 @@ final class ComposeService {
     for (String field : fields) {
       String[] paths = field.split("=");
       JsonNode value = take(from, paths[0]);
-      if (value instanceof ObjectNode map) {
+      if (value instanceof ObjectNode map) { // drop the labels and options that Docker or Skep adds
         map.remove(
             List.of(
                 StackSpec.NAMESPACE,

@@ -14,10 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The host devices that a task gets, from a container label. Only a label in the spec counts, never
- * one that a container inherits from its image.
- *
- * @param cdiNames Container Device Interface names, such as {@code nvidia.com/gpu=all}
+ * The host devices that a task gets, from a container label in its spec, never one inherited from
+ * the image. CDI (Container Device Interface) names look like {@code nvidia.com/gpu=all}.
  */
 public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   public static final String LABEL = "io.skep.devices";
@@ -57,9 +55,8 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   }
 
   /**
-   * Parses a comma-separated list of entries in the syntax of {@code docker run --device}.
-   *
-   * @throws IllegalArgumentException with the invalid entry and what was expected
+   * Parses a comma-separated list of entries in the syntax of {@code docker run --device}. Throws
+   * {@link IllegalArgumentException} with the invalid entry and what was expected.
    */
   public static DeviceLabel parse(String text) {
     if (text.isBlank()) {

@@ -15,7 +15,6 @@ public final class UpdateDeadline {
 
   private UpdateDeadline() {}
 
-  /** Returns the deadline of a spec; empty if there is none. */
   public static Optional<Duration> of(ServiceSpec spec) {
     return labelValue(spec).flatMap(GoDuration::parse).filter(Duration::isPositive);
   }

@@ -19,7 +19,6 @@ public record AccessMode(
   static final List<String> SCOPES = List.of("single", "multi");
   static final List<String> SHARINGS = List.of("none", "readonly", "onewriter", "all");
 
-  /** Access as a mounted file system. */
   @DockerJson
   public record MountVolume(@Nullable String fsType, List<String> mountFlags) {
     public MountVolume {
@@ -27,7 +26,6 @@ public record AccessMode(
     }
   }
 
-  /** Access as a raw block device. */
   @DockerJson
   public record BlockVolume() {}
 

@@ -39,11 +39,8 @@ public final class OneOffs {
   private OneOffs() {}
 
   /**
-   * Accepts or refuses a request that has already been validated. The task waits in state ready, so
-   * that its client can attach before the command writes anything.
-   *
-   * @param owner a service that exists in the view
-   * @param node the node that the client requested, or null
+   * Accepts or refuses a validated request for the existing service {@code owner}. The task waits
+   * in state ready, so that its client can attach before the command writes anything.
    */
   public static Decision<TaskCreated> create(
       SwarmView view, ServiceId owner, TaskId id, RunRequest run, @Nullable NodeId node) {
@@ -63,9 +60,9 @@ public final class OneOffs {
     }
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
     labels.put(OneOff.LABEL, OneOffSpec.mode(run));
-    labels.put(LastOutputLabel.LABEL, "off");
+    labels.put(LastOutputLabel.LABEL, "off"); // do not store its output if it fails
     labels.remove(BackupLabels.RESTORES);
-    String restores = run.restores();
+    String restores = run.restores(); // the slot to restore from a backup, such as db.1
     if (restores == null) {
       return switch (new OneOffPlacement(view, owner, service.spec(), template)
           .choose(run.slot(), node)) {

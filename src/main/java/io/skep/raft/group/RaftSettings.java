@@ -36,10 +36,7 @@ final class RaftSettings {
 
   private static final long MIN_STEP_DOWN_MILLIS = 900;
 
-  /**
-   * Like {@link #STEP_DOWN_TIMEOUTS}, for a group that has a single member when it starts. The wait
-   * can be longer, because no other member could take over.
-   */
+  /** Like {@link #STEP_DOWN_TIMEOUTS}; longer for a sole member, as no other could take over. */
   private static final int SOLE_STEP_DOWN_TIMEOUTS = 4;
 
   private static final long MIN_SOLE_STEP_DOWN_MILLIS = 3_000;

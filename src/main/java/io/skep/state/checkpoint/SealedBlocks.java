@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.Enumeration;
 
 /**
- * Encrypts a file in blocks. Each block is authenticated together with the file's name and its
- * position, and the last one is marked, so that missing or swapped blocks are detected.
+ * Encrypts ("seals") a file in blocks. Each block is authenticated together with the file's name
+ * and its position, and the last one is marked, so that missing or swapped blocks are detected.
  */
 final class SealedBlocks {
   private static final int BLOCK_BYTES = 1 << 20;

@@ -56,7 +56,7 @@ public final class RouteInspector {
     Map<String, String> remotes = new HashMap<>();
     for (Neighbour each : entries) {
       switch (each.table()) {
-        case ADDRESSES -> macs.put(each.address(), each.mac());
+        case ADDRESSES -> macs.put(each.address(), each.mac()); // the ARP and NDP table
         case VXLAN -> remotes.put(each.mac(), each.address());
         case BRIDGE -> {}
       }
@@ -70,6 +70,7 @@ public final class RouteInspector {
     }
     List<NetworkedContainer> clients =
         containers.stream()
+            // the client container's IP address
             .filter(each -> each.addresses().containsValue(request.container()))
             .toList();
     List<String> backends = new ArrayList<>();
@@ -109,11 +110,11 @@ public final class RouteInspector {
       String rules = Shell.run("nft list chain " + Mesh.TABLE + " " + chain.get()).text();
       List<String> ipv4 = addresses(TARGET, rules);
       for (String target : ipv4.isEmpty() ? addresses(TARGET6, rules) : ipv4) {
-        MeshAddresses.nodeNumber(target)
+        MeshAddresses.nodeNumber(target) // the routing mesh numbers the nodes
             .ifPresentOrElse(nodes::add, () -> localTargets.add(target));
       }
     }
-    boolean withoutAddress =
+    boolean withoutAddress = // blocks: the subnets on which the port is published
         !request.blocks().isEmpty()
             && HostAddresses.within(
                     new PublishScope(request.blocks()), HostAddresses.of(device -> true))
@@ -128,9 +129,8 @@ public final class RouteInspector {
   }
 
   /**
-   * Lists an nftables chain or map, provided that the given map has the key.
-   *
-   * @param listArguments the arguments of {@code nft list}, with {@code %s} for the table
+   * Runs {@code nft list} with the arguments, in which {@code %s} stands for the table, provided
+   * that the given nftables map has the key.
    */
   private String listIfMapped(TableRef table, String map, String key, String listArguments)
       throws InterruptedException {

@@ -3,10 +3,8 @@ package io.skep.model.spec.fault;
 import io.skep.model.Rejection;
 
 /**
- * A validation error in a spec, with Docker Swarm's message.
- *
- * @param byManager true if Swarm's managers report the error, in which case the API's message
- *     includes the gRPC code; false if the Docker engine reports it before it calls a manager
+ * A validation error in a spec, with Docker Swarm's message. {@code byManager} is true if Swarm's
+ * managers report it, which adds the gRPC code to the message, and false if dockerd does earlier.
  */
 public record SpecFault(boolean byManager, Code code, String message) implements Rejection {
   /** An error that the Docker engine finds while it parses the spec. */

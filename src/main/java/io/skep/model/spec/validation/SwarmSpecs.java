@@ -25,8 +25,8 @@ public final class SwarmSpecs {
   private static final long ELECTION_TICK = 10;
   private static final long HEARTBEAT_TICK = 1;
   private static final long HEARTBEAT_PERIOD_NANOS = 5_000_000_000L;
-  private static final long CERT_EXPIRY_NANOS = 7_776_000_000_000_000L;
-  private static final long MIN_CERT_EXPIRY_NANOS = 3_600_000_000_000L;
+  private static final long CERT_EXPIRY_NANOS = 7_776_000_000_000_000L; // 90 days
+  private static final long MIN_CERT_EXPIRY_NANOS = 3_600_000_000_000L; // one hour
 
   private SwarmSpecs() {}
 
@@ -68,10 +68,7 @@ public final class SwarmSpecs {
     return given == 0 ? otherwise : given;
   }
 
-  /**
-   * Returns the form in which an updated spec is stored: only fields that are always present are
-   * filled in.
-   */
+  /** Returns an updated spec as it is stored: only fields that are never absent are filled in. */
   public static SwarmSpec normalizeUpdate(SwarmSpec sent) {
     OrchestrationConfig orchestration = sent.orchestration();
     Long history = orchestration == null ? null : orchestration.taskHistoryRetentionLimit();

@@ -60,7 +60,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans a deployment by comparing a stack's files with the swarm. Single-use. */
+/** Plans a deployment (a "draft") by comparing a stack's files with the swarm. Single-use. */
 public final class StackDraft {
   private static final String ORPHAN_WARNING =
       " is not in the files, and stays; --prune removes it";
@@ -68,15 +68,15 @@ public final class StackDraft {
   private final StackSpec stack;
   private final StackOptions options;
   private final Context context;
-  private final PayloadVersions payloads;
+  private final PayloadVersions payloads; // the secrets and configs
   private final List<NewNetwork> networks = new ArrayList<>();
   private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
   private final Set<String> visited = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private SwarmView view;
+  private SwarmView view; // the swarm's state, plus the objects that the plan creates
 
-  /** The manager's facilities that planning uses, and the metadata of the request. */
+  /** What planning needs: encryption, new IDs, validation, history, and the request's metadata. */
   public record Context(
       SecretBox box, Supplier<String> ids, SpecCheck check, PlanningHistory history, Meta meta) {}
 
@@ -161,6 +161,7 @@ public final class StackDraft {
         : step;
   }
 
+  // The fallback is the revision that a rollback restores instead of a paused update's.
   private void warnOfFallback(ServiceStep step) {
     Version fallback = step.fallback();
     if (fallback != null) {
@@ -375,7 +376,7 @@ public final class StackDraft {
         restartMark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
   }
 
-  /** Returns the encrypted login. Reuses an equal stored one, as a new ciphertext would differ. */
+  /** Returns the encrypted auth. Reuses an equal stored one, as a new ciphertext would differ. */
   private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service current) {
     String sent = options.registryAuth().getOrDefault(DeclaredSpec.image(declared), "");
     Sealed stored = current == null ? null : current.registryAuth();
@@ -471,7 +472,7 @@ public final class StackDraft {
                     task.revision() == service.revision() && task.state() == TaskState.COMPLETE);
   }
 
-  /** Whether it is an unscheduled job, which runs in each deployment that changes a service. */
+  /** Whether it is a job without a schedule; it runs in each deployment that changes a service. */
   private static boolean isUnscheduledJob(ServiceStep step) {
     return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isRequested(spec));
   }
