@@ -27,11 +27,11 @@ final class AssignmentFence {
 
   private static final NodeCondition LEADER_BEHIND =
       NodeCondition.Type.LEADER_BEHIND.withMessage(
-          "The leader lacks changes that this node has carried out, as after a manager was put back"
+          "The leader lacks changes that this node has carried out, as after a manager was reverted"
               + " to a snapshot or a copy. The node leaves its containers as they are and takes no"
               + " orders. To go on from the leader's older state, which stops the tasks that it"
               + " does not know, run \"docker swarm init --force-new-cluster\" on the leader. See"
-              + " \"A manager was put back\" in docs/reference/recovery.md first.");
+              + " \"A manager was reverted to a snapshot\" in docs/reference/recovery.md first.");
 
   private final ActorContext<AgentMessage> context;
   private final EngineCalls calls;

@@ -136,7 +136,7 @@ public final class KeyspaceRepair implements AutoCloseable {
         swarm.state().managers().stream().filter(KeyspaceRepair::isListening).toList();
     if (!running.isEmpty()) {
       throw new StartupException(
-          "nothing was given up: the managers at "
+          "the loss was not accepted: the managers at "
               + String.join(", ", running)
               + " are running, and may still have the events (expected: 'skep journal repair' on"
               + " each of them first; then all managers stopped)");

@@ -106,7 +106,7 @@ final class KeyspaceCommand {
       if (findings != null && !abandoned.isEmpty()) {
         List<Path> evidenceFiles =
             keyspace.acceptLoss(findings, Instant.now(), RestoreCommand.currentUser());
-        abandoned.forEach(each -> lines.add("given up: " + each));
+        abandoned.forEach(each -> lines.add("abandoned: " + each));
         evidenceFiles.forEach(path -> lines.add("kept as evidence: " + path));
         lines.add(
             "Later changes are undone, also those that revoked access. Follow 'After a restore' in"

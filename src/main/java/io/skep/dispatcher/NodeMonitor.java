@@ -167,7 +167,7 @@ final class NodeMonitor {
   private String flappingMessage(NodeId node, Duration hold) {
     return FLAPPING_PREFIX
         + failureDetector.recentFailureCount(node, nanos.getAsLong())
-        + " times of late: ready again if it stays for "
+        + " times recently: ready again if it stays up for "
         + Math.max(1, hold.toSeconds())
         + " s";
   }

@@ -92,10 +92,10 @@ final class CassandraRecoveryTest {
       known.putArray("managers").add("127.0.0.1:" + other.getLocalPort());
       Files.writeString(state, known.toString());
       assertThat(journal("repair", "--accept-loss").err())
-          .contains("nothing was given up", ":" + other.getLocalPort());
+          .contains("the loss was not accepted", ":" + other.getLocalPort());
     }
     assertThat(journal("repair", "--accept-loss").orThrow())
-        .contains("given up: event", "swarm/tree.lost-", "revoked access");
+        .contains("abandoned: event", "swarm/tree.lost-", "revoked access");
     try (LocalDaemon daemon = daemon()) {
       awaitWrites(daemon);
       assertThat(daemon.get("/configs").findValuesAsText("Name"))

@@ -229,7 +229,7 @@ final class DispatcherTest {
     settle();
     assertThat(status().state()).isEqualTo(NodeState.DOWN.toString());
     assertThat(status().message())
-        .isEqualTo("went down 2 times of late: ready again if it stays for 10 s");
+        .isEqualTo("went down 2 times recently: ready again if it stays up for 10 s");
     for (int i = 0; i < 9; i++) {
       pass(Duration.ofSeconds(1));
       heartbeat();

@@ -194,7 +194,7 @@ final class TransfersTest {
     Transfers.Outcome outcome = transfers.run(FROM, TO, play, (done, _) -> done == 0);
 
     stopped.await();
-    assertThat(outcome.error()).isEqualTo("it was called off");
+    assertThat(outcome.error()).isEqualTo("it was cancelled");
   }
 
   @Test

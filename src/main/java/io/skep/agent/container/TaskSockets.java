@@ -62,7 +62,7 @@ public final class TaskSockets {
         server.awaitServing();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw EngineException.unavailable("given up while the API starts", e);
+        throw EngineException.unavailable("interrupted while waiting for the API to start", e);
       }
     }
     return host.redirectMounts(specMounts, labels, () -> open(task, server));

@@ -310,7 +310,7 @@ public final class TaskWork {
         ListeningPorts.await(container.pid(), ports, LISTEN_TIMEOUT);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw EngineException.unavailable("given up while a container starts", e);
+        throw EngineException.unavailable("interrupted while a container starts", e);
       }
     }
   }

@@ -100,7 +100,7 @@ final class Kernel implements AutoCloseable {
   /** Throws if the thread was interrupted, which the system calls themselves do not notice. */
   static void throwIfInterrupted() throws InterruptedIOException {
     if (Thread.currentThread().isInterrupted()) {
-      throw new InterruptedIOException("the copy was called off");
+      throw new InterruptedIOException("the copy was cancelled");
     }
   }
 

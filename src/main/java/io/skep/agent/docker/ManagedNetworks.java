@@ -51,7 +51,8 @@ final class ManagedNetworks {
       lock.lockInterruptibly();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("engine: given up while others use its networks", e);
+      throw EngineException.unavailable(
+          "engine: interrupted while waiting for the network lock", e);
     }
     try {
       return work.get();

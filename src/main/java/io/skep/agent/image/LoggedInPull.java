@@ -32,7 +32,7 @@ public final class LoggedInPull {
               Optional::isPresent);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("given up while a credential helper runs", e);
+      throw EngineException.unavailable("interrupted while a credential helper runs", e);
     }
     if (outcome.result().isPresent()) {
       throw EngineException.refused(outcome.result().get() + outcome.refusalHint());
@@ -55,7 +55,7 @@ public final class LoggedInPull {
       return outcome.result().map(message -> message + outcome.refusalHint());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("given up while a credential helper runs", e);
+      throw EngineException.unavailable("interrupted while a credential helper runs", e);
     }
   }
 

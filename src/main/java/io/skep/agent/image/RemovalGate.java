@@ -63,7 +63,7 @@ final class RemovalGate {
       wait();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("given up while an image is removed", e);
+      throw EngineException.unavailable("interrupted while an image is removed", e);
     }
   }
 }

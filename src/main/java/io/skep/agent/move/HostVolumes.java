@@ -274,7 +274,7 @@ final class HostVolumes {
     } catch (InterruptedException e) {
       result.cancel(true);
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the work was called off");
+      throw new InterruptedIOException("the work was cancelled");
     } catch (ExecutionException e) {
       throw new IOException(
           e.getCause() instanceof EngineException refused ? refused.message() : "" + e.getCause(),

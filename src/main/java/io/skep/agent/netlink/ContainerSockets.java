@@ -37,10 +37,12 @@ public final class ContainerSockets {
     try {
       return NAMESPACE_THREAD.submit(() -> callInNamespace(pid, opener)).get();
     } catch (ExecutionException e) {
-      throw new IOException("no socket beside process " + pid + ": " + e.getCause(), e);
+      throw new IOException(
+          "cannot open a socket in the network namespace of process " + pid + ": " + e.getCause(),
+          e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("given up while a socket is opened", e);
+      throw new IOException("interrupted while a socket is opened", e);
     }
   }
 

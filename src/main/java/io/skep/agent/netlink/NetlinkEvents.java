@@ -142,7 +142,8 @@ public final class NetlinkEvents implements Closeable {
     }
     if (result != 0) {
       socket.close();
-      throw new IOException("the kernel tells no changes by the netlink protocol " + protocol);
+      throw new IOException(
+          "cannot subscribe to notifications of the netlink protocol " + protocol);
     }
     return socket;
   }

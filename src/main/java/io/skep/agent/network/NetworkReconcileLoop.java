@@ -171,7 +171,7 @@ final class NetworkReconcileLoop {
         wait(remainingMillis);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw EngineException.unavailable("given up while networks are prepared", e);
+        throw EngineException.unavailable("interrupted while networks are prepared", e);
       }
     }
   }

@@ -180,7 +180,7 @@ public final class NodeNetworks implements ContainerNetworks {
       Drain.awaitIdle(loop::state, task, pid, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("given up while a container's requests end", e);
+      throw EngineException.unavailable("interrupted while waiting for a container's requests", e);
     }
   }
 
@@ -190,7 +190,8 @@ public final class NodeNetworks implements ContainerNetworks {
       Drain.awaitWithdrawal(loop::state, task, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EngineException.unavailable("given up while a container's clients turn away", e);
+      throw EngineException.unavailable(
+          "interrupted while waiting for a container's clients to switch", e);
     }
   }
 

@@ -61,7 +61,10 @@ public final class NodeTransfers implements AutoCloseable {
               .findAny()
               .orElse(null);
       if (carrier == null || running().size() >= MAX_TRANSFERS) {
-        String reason = carrier == null ? "it has no way to do that" : "it has too many transfers";
+        String reason =
+            carrier == null
+                ? "it does not support this kind of transfer"
+                : "it has too many transfers";
         // Ended with an error, which is transient if there are only too many transfers.
         return CompletableFuture.completedFuture(
             new AgentAnswer.Transferred(0, 0, 0, true, reason, carrier != null));

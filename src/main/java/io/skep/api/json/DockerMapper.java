@@ -81,7 +81,7 @@ public final class DockerMapper {
     try {
       return MAPPER.readTree(json);
     } catch (IOException e) {
-      throw new UncheckedIOException("our own JSON does not read", e);
+      throw new UncheckedIOException("cannot parse the handler's JSON response", e);
     }
   }
 

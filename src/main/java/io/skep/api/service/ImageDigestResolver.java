@@ -126,7 +126,7 @@ public final class ImageDigestResolver {
       }
       return response;
     } catch (IOException malformed) {
-      throw new IllegalStateException("our own JSON does not read", malformed);
+      throw new IllegalStateException("cannot parse the handler's JSON response", malformed);
     }
   }
 }

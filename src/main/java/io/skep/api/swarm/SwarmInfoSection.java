@@ -186,7 +186,7 @@ public final class SwarmInfoSection implements SwarmInfo {
     try {
       return Json.tree(ByteString.fromArrayUnsafe(json));
     } catch (IOException impossible) {
-      throw new UncheckedIOException("what was just written does not read back", impossible);
+      throw new UncheckedIOException("cannot parse the swarm's own JSON", impossible);
     }
   }
 }

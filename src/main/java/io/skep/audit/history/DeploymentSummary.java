@@ -59,7 +59,7 @@ public final class DeploymentSummary {
               "",
               it.object()
                   + (it.problem() != null
-                      ? " is given up: " + it.problem()
+                      ? " is abandoned: " + it.problem()
                       : it.back() ? " is rolled back" : " is done"));
       case DeploymentFailed it -> new EventSummary(actor, subject, "", "failed: " + it.reason());
       case DeploymentAbandoned _ ->

@@ -58,7 +58,7 @@ final class MoveSummary {
                   : "keeps its copy on %s as %s".formatted(to, names(it.kept()));
           case MoveEvent.MoveForgotten _ -> "has ended, as the swarm was restored";
           case MoveEvent.MoveAbandoned it ->
-              "is given up: "
+              "is aborted: "
                   + it.reason()
                   + (move.phase() == MovePhase.DISCARDING
                       ? "; the copy of %s on %s counts".formatted(volumes, from)

@@ -185,7 +185,7 @@ public final class LoopActor<Q, A> {
       completeRequest(
           request, () -> loop.onFailure(view(), request, String.valueOf(e.getMessage())));
     } catch (InterruptedException cancelled) {
-      LOG.debug("{} has given up {}", loop.name(), request);
+      LOG.debug("{} has abandoned {}", loop.name(), request);
     } catch (RuntimeException e) {
       // An unexpected response for one service must not restart the loop for all services.
       LOG.error("{} failed at {}", loop.name(), request, e);

@@ -183,7 +183,7 @@ final class DeploymentWatch {
                 deployment.path("stack").asText(),
                 outcome,
                 deployment.has("reason") ? ": " + deployment.path("reason").asText() : ""));
-    deployment.path("problems").forEach(each -> out.println("Given up: " + each.asText()));
+    deployment.path("problems").forEach(each -> out.println("Abandoned: " + each.asText()));
     deployment
         .path("keptVolumes")
         .forEach(

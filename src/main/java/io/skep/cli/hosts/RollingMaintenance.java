@@ -202,7 +202,7 @@ final class RollingMaintenance implements AutoCloseable {
         maintainNode(node, work, finish);
       } catch (CommandFailed failure) {
         throw new CommandFailed(
-            "stopped at %s: %s. Mend that, and run this command again to go on."
+            "stopped at %s: %s. Fix that, and run this command again to go on."
                 .formatted(node.name(), failure.getMessage()));
       }
       remainingIds.remove(node.id());

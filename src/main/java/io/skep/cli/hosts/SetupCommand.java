@@ -225,7 +225,7 @@ public final class SetupCommand implements Callable<Integer> {
       }
     } catch (CommandFailed failure) {
       throw new CommandFailed(
-          failure.getMessage() + ". Mend that, and run this command again to go on.");
+          failure.getMessage() + ". Fix that, and run this command again to go on.");
     }
     options.print(
         spec,

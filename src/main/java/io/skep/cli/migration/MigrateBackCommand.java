@@ -209,7 +209,7 @@ final class MigrateBackCommand implements Callable<Integer> {
         .forEach(line -> host.progress().print((force ? "warning: " : "refused: ") + line));
     if (!hosts.refusals().isEmpty() && !force) {
       throw new CommandFailed(
-          "Docker Swarm could not start every slot on its data, so nothing was changed. Mend that"
+          "Docker Swarm could not start every slot on its data, so nothing was changed. Fix that"
               + " and run this again, or add --force to go back with those slots stopped");
     }
     return saved.with(hosts);

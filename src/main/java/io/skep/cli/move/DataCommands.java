@@ -59,7 +59,7 @@ public final class DataCommands {
       name = "move",
       description = {
         "Copy a slot's local volumes to another node while its task runs, stop the task, copy the rest, and start it there.",
-        "Slots that share the volumes move too. The exit code is 1 if the move is refused or given up, or a task does not start."
+        "Slots that share the volumes move too. The exit code is 1 if the move is refused or aborted, or a task does not start."
       })
   static final class Start implements Callable<Integer> {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
@@ -168,9 +168,7 @@ public final class DataCommands {
     }
   }
 
-  @Command(
-      name = "cancel",
-      description = "Give up a move. What has not moved yet stays where it is.")
+  @Command(name = "cancel", description = "Abort a move. What has not moved yet stays where it is.")
   static final class Cancel implements Callable<Integer> {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Mixin private final Consent consent = new Consent();

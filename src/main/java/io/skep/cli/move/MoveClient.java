@@ -124,7 +124,7 @@ public final class MoveClient {
     String from = move.at("/from/name").asText();
     if (!problem.isEmpty()) {
       throw new CommandFailed(
-          "the move was given up: "
+          "the move was aborted: "
               + problem
               + (unmovedSlots.isEmpty()
                   ? ""

@@ -114,7 +114,7 @@ final class MoveText {
                     Sizes.text(progress.path("bytes").asLong()),
                     Sizes.text(progress.path("total").asLong()));
     if (!move.path("problem").asText().isEmpty()) {
-      return "given up: " + move.path("problem").asText();
+      return "aborted: " + move.path("problem").asText();
     }
     return switch (move.path("phase").asText()) {
       case "copying" -> "copying to " + to + bytes;

@@ -150,7 +150,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
         options,
         data.swarm(),
         clock,
-        Objects.requireNonNull(api, "answerBy was not called"),
+        Objects.requireNonNull(api, "setForwardedApi was not called"),
         leaderDependencies,
         sockets,
         images,

@@ -38,7 +38,7 @@ final class PluginChecks {
         ? Check.ok(NAME, plugin.name())
         : Check.error(
             NAME,
-            "Plugin %s has no folder %s, so containers cannot get its volumes: its config.json needs a propagatedMount."
+            "Plugin %s has no directory %s, so containers cannot get its volumes: its config.json needs a propagatedMount."
                 .formatted(plugin.name(), mounts));
   }
 

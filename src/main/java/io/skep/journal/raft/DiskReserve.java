@@ -87,7 +87,7 @@ final class DiskReserve {
     }
     if (fileCount < countBefore) {
       LOG.warn(
-          "the disk of {} is full: gave up {} MiB of its reserve, {} MiB are left",
+          "the disk of {} is full: released {} MiB of its reserve, {} MiB are left",
           dir.getParent(),
           countBefore - fileCount,
           fileCount);

@@ -254,9 +254,9 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   public void onDiverged() {
     refuseWrites(
         Reason.DIVERGED,
-        "this manager has events that the leader lacks, as after another manager was put back to a"
+        "this manager has events that the leader lacks, as after another manager was reverted to a"
             + " snapshot. It keeps them, and does not follow that leader. Choose which events to go"
-            + " on with, as in \"A manager was put back\" in docs/reference/recovery.md.");
+            + " on with, as in \"A manager was reverted to a snapshot\" in docs/reference/recovery.md.");
     stopMember(false);
   }
 

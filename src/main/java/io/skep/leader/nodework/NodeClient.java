@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeClient {
   static final String NO_ANSWER = "it does not answer";
-  static final String CANCELLED = "it was called off";
+  static final String CANCELLED = "it was cancelled";
   static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
   /** For a node that is not ready or has no engine. Short, because no task starts there. */

@@ -276,7 +276,7 @@ public final class MovePlan {
               .formatted(Sizes.text(Math.max(0, free)), Sizes.text(part.bytes())));
     }
     return refusal.isEmpty() && inodes > target.freeFiles() - plannedFiles.getOrDefault(node, 0L)
-        ? Optional.of("it has no room for " + inodes + " more files")
+        ? Optional.of("it has too little free space for " + inodes + " more files")
         : refusal;
   }
 

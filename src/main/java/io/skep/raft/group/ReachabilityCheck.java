@@ -25,7 +25,7 @@ final class ReachabilityCheck {
   static CompletionStage<Void> probe(String address) {
     var connected = new CompletableFuture<Void>();
     Thread.ofVirtual()
-        .name("doorbell")
+        .name("skep-reachability-check")
         .start(
             () -> {
               try (var socket = new Socket()) {

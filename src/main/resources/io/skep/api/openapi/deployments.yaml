@@ -369,7 +369,7 @@ components:
           additionalProperties: { type: string }
           description: those that all its services have; not in the list
         services: { type: array, items: { $ref: "#/components/schemas/DeployedService" } }
-        problems: { type: array, items: { type: string }, description: what it has given up on }
+        problems: { type: array, items: { type: string }, description: the steps that it has abandoned }
         images:
           type: array
           description: those that are pinned by their IDs, and are sent before any service changes

@@ -130,7 +130,7 @@ components:
         delivered: { description: the indexes of those that the webhook accepted }
     SubscriptionRemovedData: { description: A subscription was removed. }
     DeploymentStartedData: { description: A user has asked for one change of a whole stack. }
-    StepFinishedData: { description: "A deployment is done with an object, or has given up on it." }
+    StepFinishedData: { description: "A deployment is done with an object, or has abandoned it." }
     DeploymentFailedData: { description: "A deployment has failed, or was cancelled." }
     DeploymentAbandonedData: { description: A user has stopped a deployment without a rollback. }
     DeploymentEndedData: { description: A deployment has nothing left to do. }

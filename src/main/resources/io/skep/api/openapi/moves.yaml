@@ -71,7 +71,7 @@ paths:
           required: true
         - { name: move, in: path, schema: { type: string }, description: its ID, required: true }
       responses:
-        "204": { description: it is given up }
+        "204": { description: it is aborted }
         "404":
           description: there is no such move from this node
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
@@ -175,7 +175,7 @@ components:
         parts: { type: array, items: { $ref: "#/components/schemas/MovePart" } }
         drain: { type: boolean, description: whether the node is drained at the end }
         waitsFor: { type: string, description: what holds it up; may be empty }
-        problem: { type: string, description: why it was given up; empty if it was not }
+        problem: { type: string, description: why it was aborted; empty if it was not }
         progress:
           type: object
           description: of the copy that is under way

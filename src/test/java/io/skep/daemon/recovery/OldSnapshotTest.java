@@ -116,7 +116,8 @@ final class OldSnapshotTest {
 
     whole.start();
 
-    eventually(() -> assertThat(whole.health("journal")).contains("A manager was put back"));
+    eventually(
+        () -> assertThat(whole.health("journal")).contains("A manager was reverted to a snapshot"));
     eventually(() -> assertThat(lagging.api().skep("health").out()).contains("It keeps them"));
     if (goesOnWithIt) {
       List.of(lagging, putBack).forEach(Host::close);

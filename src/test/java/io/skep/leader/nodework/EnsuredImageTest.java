@@ -81,6 +81,6 @@ final class EnsuredImageTest {
                         ? new CompletableFuture<>()
                         : says(NO_IMAGE),
                 false))
-        .contains(new ImageDistributor.ImageFailure("it was called off", false));
+        .contains(new ImageDistributor.ImageFailure("it was cancelled", false));
   }
 }

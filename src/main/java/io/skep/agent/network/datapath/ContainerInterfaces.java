@@ -134,7 +134,8 @@ public record ContainerInterfaces(
       steps.recordError(e.toString());
     }
     if (!steps.errors().isEmpty()) {
-      LOG.debug("the devices beside process {} stay as they are: {}", pid, steps.errors());
+      LOG.debug(
+          "cannot configure the devices in the namespace of process {}: {}", pid, steps.errors());
     }
   }
 

@@ -79,7 +79,7 @@ final class ElementChanges {
       kernel.query(request, none -> {});
       return true;
     } catch (IOException e) {
-      LOG.debug("cannot change elements beside process {}", pid, e);
+      LOG.debug("cannot change elements in the namespace of process {}", pid, e);
       return false;
     }
   }

@@ -47,7 +47,7 @@ public final class RuleChanges {
                         .get(NFTA_GEN_ID)
                         .bigEndian()));
       } catch (IOException e) {
-        LOG.debug("no count of changed rules beside process {}", pid, e);
+        LOG.debug("cannot read the nftables generation in the namespace of process {}", pid, e);
       }
     }
     return generations;

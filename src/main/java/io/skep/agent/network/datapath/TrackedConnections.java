@@ -83,7 +83,7 @@ public final class TrackedConnections {
       }
       deletions.forEach(each -> delete(kernel, each));
     } catch (IOException e) {
-      LOG.debug("cannot forget connections beside process {}", pid, e);
+      LOG.debug("cannot flush conntrack entries in the namespace of process {}", pid, e);
     }
   }
 

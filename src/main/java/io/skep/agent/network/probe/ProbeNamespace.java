@@ -59,7 +59,7 @@ final class ProbeNamespace implements AutoCloseable {
       throw new IOException("no network namespace for probes: " + e.getCause(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("given up while probes are prepared");
+      throw new InterruptedIOException("interrupted while probes are prepared");
     }
   }
 

@@ -96,7 +96,7 @@ public final class LocalContainers {
   /** Returns the engine's error from a refresh, if any. Cancels a refresh that has not finished. */
   public static Optional<EngineException> error(Future<Optional<EngineException>> listing) {
     if (listing.cancel(true)) {
-      return Optional.of(EngineException.unavailable("given up while containers are listed"));
+      return Optional.of(EngineException.unavailable("interrupted while containers are listed"));
     }
     if (listing.state() == Future.State.FAILED) {
       throw new IllegalStateException(listing.exceptionNow().toString(), listing.exceptionNow());

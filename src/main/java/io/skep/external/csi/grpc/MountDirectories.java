@@ -50,7 +50,7 @@ record MountDirectories(DriverPaths location, VolumeId volume, boolean separateR
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       }
     } catch (IOException e) {
-      throw new DriverException("cannot make the folder " + directory + ": " + e);
+      throw new DriverException("cannot create the directory " + directory + ": " + e);
     }
   }
 
@@ -61,7 +61,7 @@ record MountDirectories(DriverPaths location, VolumeId volume, boolean separateR
         Files.deleteIfExists(Path.of(staging()));
       }
     } catch (IOException e) {
-      LOG.warn("the folder {} stays: {}", staging(), e.toString());
+      LOG.warn("cannot remove the directory {}: {}", staging(), e.toString());
     }
   }
 
