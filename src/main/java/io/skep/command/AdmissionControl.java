@@ -35,9 +35,12 @@ public final class AdmissionControl {
   /** Calls {@code send} if the rule allows. It must complete once the view holds the outcome. */
   public CompletableFuture<CommandResult> decide(
       AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> send) {
-    return rule.locks().isEmpty()
-        ? send.get().toCompletableFuture()
-        : commandLocks.runLocked(rule.locks(), () -> checkAndSend(rule, send));
+    if (!rule.locks().isEmpty()) {
+      return commandLocks.runLocked(rule.locks(), () -> checkAndSend(rule, send));
+    }
+    return refusal(rule, commandContext.view().current())
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> send.get().toCompletableFuture());
   }
 
   private CompletionStage<CommandResult> checkAndSend(

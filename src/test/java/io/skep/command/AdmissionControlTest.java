@@ -10,11 +10,14 @@ import io.skep.entity.CommandResult.Unavailable;
 import io.skep.entity.network.NetworkCommand.CreateNetwork;
 import io.skep.entity.network.NetworkCommand.RemoveNetwork;
 import io.skep.entity.service.ServiceCommand.CreateService;
+import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.model.NetworkId;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.DeviceLabel;
 import io.skep.model.spec.NetworkSpec;
+import io.skep.model.spec.ServiceSpec;
 import io.skep.testdata.Specs;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +64,19 @@ final class AdmissionControlTest {
     stage.releaseView();
 
     assertThat(third).succeedsWithin(LONG).isEqualTo(new Refused(new NameTaken("web")));
+  }
+
+  /** A service without a network, port or secret takes no lock, and once skipped all its checks. */
+  @Test
+  void aCommandThatTakesNoLockIsCheckedToo() {
+    assertThat(create(WEB, "web")).succeedsWithin(LONG).isEqualTo(new Done(true));
+    ServiceSpec spec =
+        Specs.service("web", 1).withContainer(it -> it.withLabel(DeviceLabel.LABEL, "nonsense"));
+
+    assertThat(commands.service(WEB, new UpdateService(spec, 1), Stage.meta()))
+        .succeedsWithin(LONG)
+        .isInstanceOf(Refused.class);
+    assertThat(stage.log()).hasSize(1);
   }
 
   /** Most services of a stack refer to the same network, which is no conflict. */
