@@ -29,7 +29,7 @@ final class Builtins {
     return switch (name) {
       case "index" -> index(chargeFor(arguments, budget));
       case "len" -> length(singleArgument(name, arguments));
-      case "not" -> !isTrue(singleArgument(name, arguments));
+      case "not" -> !Template.isTrue(singleArgument(name, arguments));
       case "and" -> firstWithTruth(arguments, false);
       case "or" -> firstWithTruth(arguments, true);
       case "print" -> concatenate(arguments, "", budget);
@@ -111,13 +111,9 @@ final class Builtins {
       throw new TemplateException("wrong number of args: want at least 1 got 0");
     }
     return arguments.stream()
-        .filter(value -> isTrue(value) == truth)
+        .filter(value -> Template.isTrue(value) == truth)
         .findFirst()
         .orElse(arguments.getLast());
-  }
-
-  private static boolean isTrue(Object value) {
-    return !value.equals(false) && !value.equals("") && !value.equals(0L);
   }
 
   private static boolean equalsAny(List<Object> arguments) {

@@ -171,7 +171,7 @@ final class Parser {
         }
         yield new TemplateNode.Nested(inner);
       }
-      case PIPE, RIGHT_PAREN, END ->
+      case PIPE, RIGHT_PAREN ->
           throw syntaxError("unexpected " + Lexer.quote(first.text()) + " in operand");
     };
   }

@@ -125,7 +125,7 @@ public final class Template {
     }
   }
 
-  private static boolean isTrue(Object value) {
+  static boolean isTrue(Object value) {
     return switch (value) {
       case Boolean bool -> bool;
       case String text -> !text.isEmpty();

@@ -16,8 +16,6 @@ record Token(Kind kind, String text, int offset) {
     LEFT_PAREN,
     RIGHT_PAREN,
     /** {@code $}, the template's root value. */
-    ROOT,
-    /** The end of the action. */
-    END
+    ROOT
   }
 }

@@ -99,6 +99,14 @@ final class TemplateTest {
   }
 
   @Test
+  void anEmptyMapIsFalseForFunctionsToo() {
+    Object dot = Map.of("Labels", Map.of());
+
+    assertThat(Template.expand("{{not .Labels}} {{or .Labels 1}}", dot, Map.of()))
+        .isEqualTo("true 1");
+  }
+
+  @Test
   void workIsBounded() {
     String loops = "{{range $.Service.Labels}}".repeat(50) + "{{end}}".repeat(50);
     String doubling = "{{with print . .}}".repeat(50) + "{{end}}".repeat(50);
