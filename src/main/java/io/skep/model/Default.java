@@ -45,7 +45,7 @@ public enum Default {
       "gets the swarm's API"),
   COMPOSE_WAITS(
       5,
-      "a service with Compose's rules whose node with data is away",
+      "a service from a Compose file whose node with data is away",
       "may start empty elsewhere after the swarm's waiting time",
       "waits for that node"),
   ONE_WRITER(
