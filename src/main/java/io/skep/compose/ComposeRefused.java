@@ -1,15 +1,12 @@
 package io.skep.compose;
 
 import io.skep.model.stack.StackInterpretation;
-import java.io.Serial;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if a Compose or stack file cannot be deployed as written; lists all its problems. */
 public final class ComposeRefused extends RuntimeException {
-  @Serial private static final long serialVersionUID = 1;
-
   private final String[] problems;
   private final transient @Nullable StackInterpretation reading;
 

@@ -2,8 +2,6 @@ package io.skep.journal;
 
 /** Thrown when a stored event cannot be read by this version of Skep or with this key. */
 public final class EventUnreadableException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public EventUnreadableException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -5,8 +5,6 @@ package io.skep.journal;
  * API responds with status 503 and this message, which contains the reason.
  */
 public final class JournalUnavailableException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public enum Reason {
     /** The journal's disk is full; writes resume when there is space again. */
     DISK_FULL,

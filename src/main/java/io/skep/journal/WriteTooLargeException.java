@@ -1,12 +1,9 @@
 package io.skep.journal;
 
 import io.skep.model.Rejection;
-import java.io.Serial;
 
 /** A write does not fit into the journal. It was not stored, and no other write is affected. */
 public final class WriteTooLargeException extends RuntimeException implements Rejection {
-  @Serial private static final long serialVersionUID = 1;
-
   public WriteTooLargeException(long bytes, long maxBytes) {
     this(bytes, "at most " + maxBytes + ", the most that the journal stores at once");
   }

@@ -20,8 +20,6 @@ public final class AdvertiseAddress {
   static final int DEFAULT_PORT = 2377;
 
   public static final class InvalidAddressException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     public InvalidAddressException(String message) {
       super(message);
     }

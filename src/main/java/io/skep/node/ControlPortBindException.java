@@ -8,8 +8,6 @@ import java.util.Locale;
  * suites look for it to detect that the port is in use.
  */
 public final class ControlPortBindException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public ControlPortBindException(
       String listenAddress, InetSocketAddress bindAddress, Throwable cause) {
     super(

@@ -2,8 +2,6 @@ package io.skep.node;
 
 /** Thrown when the daemon cannot start. The message says what is wrong and what was expected. */
 public final class StartupException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public StartupException(String message) {
     super(message);
   }

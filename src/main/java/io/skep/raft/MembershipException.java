@@ -2,8 +2,6 @@ package io.skep.raft;
 
 /** Thrown when a change of the managers' Raft group has failed, or its outcome is unknown. */
 public final class MembershipException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public enum Reason {
     /** Only the leader can change the group. The message names the leader if it is known. */
     NOT_LEADER,

@@ -1,12 +1,9 @@
 package io.skep.transport;
 
 import io.skep.access.Denial;
-import java.io.Serial;
 
 /** An error response of the control port (the API between nodes). Thrown on both sides. */
 public final class ControlException extends RuntimeException {
-  @Serial private static final long serialVersionUID = 1L;
-
   private final int status;
 
   public ControlException(int status, String message) {

@@ -1,13 +1,10 @@
 package io.skep.whatif;
 
 import io.skep.model.limit.Limit;
-import java.io.Serial;
 import java.time.Instant;
 
 /** A what-if analysis or its recorded period has more events than may be held in memory. */
 public final class TooManyEventsException extends RuntimeException {
-  @Serial private static final long serialVersionUID = 1;
-
   TooManyEventsException(Instant reached, long maxEvents) {
     super(
         "more than %d events until %s (expected: a shorter time; see the setting %s)"

@@ -7,7 +7,6 @@ import java.util.List;
 
 /** An error about the file being processed. The code that walks the tree adds the file's path. */
 final class FileException extends IOException {
-  private static final long serialVersionUID = 1;
   private static final int MAX_PATH_LENGTH = 300;
 
   private final int errno;

@@ -2,8 +2,6 @@ package io.skep.agent.engine;
 
 /** A call to the Docker Engine failed. The message is the engine's own if it gave one. */
 public final class EngineException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public static final String NOT_RUNNING = "the Docker Engine is not running";
 
   private final Kind kind;

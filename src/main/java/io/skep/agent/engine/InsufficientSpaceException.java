@@ -1,12 +1,9 @@
 package io.skep.agent.engine;
 
 import java.io.IOException;
-import java.io.Serial;
 
 /** The engine's disk is too full to load an image. No part of the image has been stored. */
 public final class InsufficientSpaceException extends IOException {
-  @Serial private static final long serialVersionUID = 1;
-
   private final long requiredBytes;
 
   public InsufficientSpaceException(String message, long requiredBytes) {

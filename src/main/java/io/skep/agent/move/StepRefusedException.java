@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A permanent failure of a step of a volume move: retrying the step will not help. */
 final class StepRefusedException extends IOException {
-  private static final long serialVersionUID = 1;
-
   StepRefusedException(String message) {
     super(message);
   }

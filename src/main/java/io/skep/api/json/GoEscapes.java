@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Escapes what Go's encoder escapes beyond JSON's rules: {@code < > &}, U+2028 and U+2029. */
 final class GoEscapes extends CharacterEscapes {
-  private static final long serialVersionUID = 1L;
-
   private final int[] ascii;
 
   GoEscapes() {

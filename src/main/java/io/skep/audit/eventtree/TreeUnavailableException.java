@@ -1,11 +1,8 @@
 package io.skep.audit.eventtree;
 
-import java.io.Serial;
 
 /** The Merkle tree over the log lacks events or hashes. The message is meant for the client. */
 public final class TreeUnavailableException extends RuntimeException {
-  @Serial private static final long serialVersionUID = 1;
-
   TreeUnavailableException(String message) {
     super(message);
   }

@@ -5,7 +5,6 @@ import java.util.stream.Collectors;
 
 /** A name or id prefix matches several objects. The message is meant for the client. */
 public final class AmbiguousNameException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
   private static final int MAX_LISTED_IDS = 5;
 
   AmbiguousNameException(String name, List<NamedObject> found) {

@@ -45,8 +45,6 @@ public final class EventJson {
   private interface WithoutState {}
 
   private static final class SealedSerializer extends StdSerializer<Sealed> {
-    private static final long serialVersionUID = 1L;
-
     SealedSerializer() {
       super(Sealed.class);
     }
@@ -59,8 +57,6 @@ public final class EventJson {
   }
 
   private static final class SealedBytesSerializer extends StdSerializer<SealedBytes> {
-    private static final long serialVersionUID = 1L;
-
     SealedBytesSerializer() {
       super(SealedBytes.class);
     }

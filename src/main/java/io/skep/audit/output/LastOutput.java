@@ -45,8 +45,6 @@ public final class LastOutput implements AutoCloseable {
 
   /** This manager is not the leader, or cannot reach a majority of the managers. */
   public static final class Unavailable extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     Unavailable(String message) {
       super(message);
     }

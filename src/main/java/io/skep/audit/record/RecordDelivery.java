@@ -7,8 +7,6 @@ import java.util.List;
 public interface RecordDelivery {
   /** Some of the records may not be in the event log, so all must be sent again. */
   final class Undelivered extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final boolean awaitsUpgrade;
 
     public Undelivered(String reason, boolean awaitsUpgrade) {

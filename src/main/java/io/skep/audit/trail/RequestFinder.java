@@ -20,8 +20,6 @@ final class RequestFinder {
   private final EventHistory history;
   private final Map<Long, String> cache =
       new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, String> eldest) {
           return size() > CACHE_SIZE;

@@ -1,12 +1,9 @@
 package io.skep.cli.client;
 
 import java.io.IOException;
-import java.io.Serial;
 
 /** A command was refused or failed. The message is a single line for the user. */
 public final class CommandFailed extends RuntimeException {
-  @Serial private static final long serialVersionUID = 1;
-
   /** The HTTP status of the response, 0 if there was none. */
   private final int status;
 

@@ -5,7 +5,6 @@ import java.util.Comparator;
 
 /** A CSI volume driver is missing, unresponsive or rejected a call. The message is for users. */
 public final class DriverException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
   private static final int MAX_MESSAGE_LENGTH = 1_000;
 
   public DriverException(String message) {

@@ -22,8 +22,6 @@ public final class AgeStreams {
 
   /** The file is not encrypted for any of the keys, or its header is damaged. */
   public static final class WrongKeyException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     WrongKeyException(Throwable cause) {
       super("it does not open with this key", cause);
     }

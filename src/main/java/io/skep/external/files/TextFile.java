@@ -43,8 +43,6 @@ public final class TextFile {
 
   /** The file is too large, or is not valid in any supported encoding. */
   public static final class NotTextException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     private NotTextException(String message) {
       super(message);
     }

@@ -2,8 +2,6 @@ package io.skep.journal.cassandra;
 
 /** Thrown when the keyspace does not belong to this manager's swarm. Nothing is written to it. */
 public final class AnotherSwarmException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private AnotherSwarmException(String message) {
     super(message);
   }

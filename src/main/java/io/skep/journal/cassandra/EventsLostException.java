@@ -2,8 +2,6 @@ package io.skep.journal.cassandra;
 
 /** Thrown when Cassandra is missing rows that it acknowledged. The journal must then not write. */
 final class EventsLostException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final transient Loss loss;
   private final boolean confirmed;
 

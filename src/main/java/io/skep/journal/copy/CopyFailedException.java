@@ -2,8 +2,6 @@ package io.skep.journal.copy;
 
 /** Thrown when a journal cannot be copied. The message is shown to the operator. */
 public final class CopyFailedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public CopyFailedException(String message) {
     super(message);
   }

@@ -2,8 +2,6 @@ package io.skep.journal.raft;
 
 /** Thrown when RocksDB cannot read or write the event store's files. */
 public final class StoreFailedException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public StoreFailedException(String message, Throwable cause) {
     super(message + ": " + cause.getMessage(), cause);
   }

@@ -2,8 +2,6 @@ package io.skep.model.template;
 
 /** An invalid template, or one that cannot be expanded. The message matches Go's. */
 public final class TemplateException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public TemplateException(String message) {
     super(message);
   }

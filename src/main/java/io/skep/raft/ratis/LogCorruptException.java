@@ -4,8 +4,6 @@ import java.nio.file.Path;
 
 /** Thrown when the Raft log is damaged. Starting anyway would lose acknowledged writes. */
 public final class LogCorruptException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final transient Path file;
   private final long offset;
 
