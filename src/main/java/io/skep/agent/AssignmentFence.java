@@ -91,7 +91,7 @@ final class AssignmentFence {
       if (assignments.term() != lastRejectedTerm) {
         lastRejectedTerm = assignments.term();
         LOG.warn(
-            "an order of term {} is not carried out: this node has obeyed term {}",
+            "ignoring assignments of term {}: this node has already accepted term {}",
             assignments.term(),
             term);
       }

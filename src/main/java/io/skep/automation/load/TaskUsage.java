@@ -22,7 +22,7 @@ record TaskUsage(double cpu, double memory) {
       double before = stats.at("/precpu_stats" + TOTAL_USAGE).asDouble();
       double used = stats.at("/cpu_stats" + TOTAL_USAGE).asDouble() - before;
       if (before == 0 || used < 0) {
-        throw new IOException("its engine has none");
+        throw new IOException("its engine reports no statistics");
       }
       Duration span =
           Duration.between(

@@ -71,7 +71,7 @@ public final class DeploymentCommands {
     return id.asText().substring(0, 12);
   }
 
-  @Command(name = "show", description = "Show how a deployment stands, and why it has failed.")
+  @Command(name = "show", description = "Show a deployment's status, and why it has failed.")
   int show(
       @Mixin ApiClientOptions api,
       @Parameters(paramLabel = "DEPLOYMENT", description = DEPLOYMENT_HELP) String idOrStack) {

@@ -96,7 +96,7 @@ final class TunnelReconciler {
     }
     for (String key : allowedIps.keySet()) {
       if (!desired.remotes().containsKey(key)) {
-        addCommand("has a node too many", "wg set DEVICE peer " + key + " remove");
+        addCommand("has an unexpected peer", "wg set DEVICE peer " + key + " remove");
       }
     }
     desired
