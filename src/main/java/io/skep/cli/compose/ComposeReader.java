@@ -233,7 +233,7 @@ final class ComposeReader {
 
   private static IOException composeMissingError(String reason) {
     return new IOException(
-        reason + "; " + ComposeTool.INSTALL_HINT + ", or Debian's package docker-compose");
+        reason + "; " + Shell.INSTALL_COMPOSE_HINT + ", or Debian's package docker-compose");
   }
 
   private Map<String, String> plainVariables() throws IOException {

@@ -22,9 +22,6 @@ import java.util.stream.Stream;
 record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
   private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");
 
-  static final String INSTALL_HINT =
-      "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
-
   /** Warnings about Compose's own behavior, which do not apply to a swarm. */
   private static final Pattern IRRELEVANT_WARNINGS =
       Pattern.compile("`version` is obsolete|Compose does not support|sub-keys are not supported");
@@ -143,7 +140,11 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
           .forEach(warn);
       throw new IOException(
           legacy
-              ? "docker-compose 1: " + output.failure() + " (for newer keys, " + INSTALL_HINT + ")"
+              ? "docker-compose 1: "
+                  + output.failure()
+                  + " (for newer keys, "
+                  + Shell.INSTALL_COMPOSE_HINT
+                  + ")"
               : "docker compose config: " + output.failure());
     }
     output.messages().stream().filter(IRRELEVANT_WARNINGS.asPredicate().negate()).forEach(warn);

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 
 /** This command's working directory, environment and input; runs other programs with them. */
 record Shell(Path directory, Map<String, String> variables, InputStream input) {
+  static final String INSTALL_COMPOSE_HINT =
+      "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
