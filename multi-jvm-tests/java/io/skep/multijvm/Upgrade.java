@@ -229,10 +229,11 @@ public final class Upgrade {
   private void awaitWorkersDefaults(Path previous) {
     String version = Ran.of(List.of(previous.toString(), "--version")).orThrow();
     int expected =
-        (version.contains(Release.FOURTH.version()) ? Release.FOURTH : Release.THIRD).format();
+        (version.contains(Release.V0_4.version()) ? Release.V0_4 : Release.V0_3).format();
     Path directory = swarm.daemon(WORKER).dataFolder().resolve("swarm");
     await()
-        .untilAsserted(() -> assertThat(new StoredDefaults(directory).get()).isEqualTo(expected));
+        .untilAsserted(
+            () -> assertThat(new StoredDefaults(directory).format()).isEqualTo(expected));
   }
 
   private void requireSameContainers() {

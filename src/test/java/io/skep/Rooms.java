@@ -54,7 +54,7 @@ final class Rooms {
     return type.getPackageName().replaceFirst("^io\\.skep\\.?", "");
   }
 
-  /** The package and the file of a class of the product, as {@code api.gate.Gate}. */
+  /** The package and the file of a class of the product, as {@code api.gate.ManagerGate}. */
   static String file(JavaClass type) {
     return type.getName().replaceFirst("^io\\.skep\\.", "").replaceFirst("\\$.*", "");
   }

@@ -193,9 +193,9 @@ final class RoomsTest {
             "audit.proof.ExportReader",
             "audit.proof.ExportVerifier",
             "audit.proof.Gaps",
-            "migration.Rollouts",
+            "migration.RolloutDetector",
             "audit.undo.SpecMerge",
-            "audit.undo.Specs",
+            "audit.undo.SpecLookup",
             "model.json.SpecJson",
             "model.spec.validation.UnknownKey");
     assertThat(using(Pattern.compile(".*\\.(DockerMapper|SpecJson)\\.tree\\(.*"), type -> true))
@@ -211,7 +211,7 @@ final class RoomsTest {
             "api.undo.StepRequest",
             "api.volume.VolumeJson",
             "audit.undo.SpecMerge",
-            "audit.undo.Specs",
+            "audit.undo.SpecLookup",
             "cli.migration.SavedSwarmFile",
             "cli.migration.SwarmImport");
   }
@@ -231,7 +231,7 @@ final class RoomsTest {
             "cli.hosts.NodeUpgrades",
             "model.Default",
             "node.StoredDefaults",
-            "state.Fold",
+            "state.ViewFold",
             "backup.LiveBackup",
             "daemon.swarm.RaftGroupJoin",
             "diagnosis.doctor.SwarmChecks",
@@ -360,7 +360,7 @@ final class RoomsTest {
             "api.forwarding.LeaderForwarder",
             "api.forwarding.LeaderRoute",
             "api.forwarding.LinearizableReads",
-            "api.gate.Gate",
+            "api.gate.ManagerGate",
             "api.http.ApiServer",
             "api.http.ClientConnection",
             "api.http.Listener",

@@ -63,7 +63,7 @@ final class HostAccess {
 
   /** Whether the network affects host interfaces or ports, as all but plain overlays do. */
   static boolean isGrantedBy(NetworkSpec network) {
-    return !network.spansSwarm() || network.ingress() || network.predefined();
+    return !network.usesOverlayDriver() || network.ingress() || network.predefined();
   }
 
   /**

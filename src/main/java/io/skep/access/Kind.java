@@ -26,7 +26,7 @@ public enum Kind {
   HOST;
 
   /** Whether such objects belong to the swarm, not to one host. */
-  public boolean isShared() {
+  public boolean isSwarmScoped() {
     return compareTo(CONTAINER) < 0;
   }
 

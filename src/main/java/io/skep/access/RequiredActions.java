@@ -56,7 +56,7 @@ public final class RequiredActions {
             || !AnonymousVolumes.areKept(old.labels())
             || !old.label(StackSpec.NAMESPACE).equals(spec.label(StackSpec.NAMESPACE)))) {
       references
-          .foreignVolumes(spec)
+          .othersVolumesInherited(spec)
           .forEach(name -> actions.add(use(Kind.VOLUME, Map.of("name", name))));
     }
     for (ClusterMount mount : ClusterMount.of(task)) {
@@ -85,7 +85,7 @@ public final class RequiredActions {
    * Returns the actions needed to enter a task's container, as with exec. The service is null if it
    * was removed, and the labels are those that access rules are matched against.
    */
-  public static List<Action> toEnter(
+  public static List<Action> toExec(
       @Nullable ServiceSpec service,
       TaskSpec task,
       Map<String, String> labels,
@@ -99,7 +99,7 @@ public final class RequiredActions {
   }
 
   /** Entering a standalone container is privileged, because it may have any host access. */
-  public static List<Action> toEnterPlainContainer() {
+  public static List<Action> toEnterStandalone() {
     return List.of(new Action(Verb.PRIVILEGED, Kind.CONTAINER));
   }
 

@@ -46,7 +46,7 @@ public record Rule(
 
   /** Parses a stored rule. An invalid one matches nothing, because event replay must not fail. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-  public static Rule stored(String text) {
+  public static Rule parseStored(String text) {
     try {
       return parse(text);
     } catch (IllegalArgumentException unreadable) {

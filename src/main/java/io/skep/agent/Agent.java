@@ -85,10 +85,10 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final UsageSampler usage;
   private final ProcessWatch processes;
   private final NodeVolumes volumes;
-  private final LeaderRequestRouter queries;
+  private final LeaderRequestRouter requestRouter;
   private final List<ActorRef<Done>> leaveRequesters = new ArrayList<>();
   private final OwnConditions conditions;
-  private final LastDescription description;
+  private final LastDescription storedDescription;
 
   private Agent(ActorContext<AgentMessage> context, AgentParts parts, TaskStore store) {
     super(context);
@@ -97,7 +97,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     this.settings = parts.settings();
     this.clock = parts.clock();
     this.networks = parts.networks();
-    this.usage = parts.usage();
+    this.usage = parts.usageSampler();
     this.volumes = parts.volumes();
     this.calls = new EngineCalls(settings.maxCalls(), settings.maxLongCalls());
     this.steps = parts.taskSteps(calls, store);
@@ -105,11 +105,11 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         context.spawn(
             EngineMonitor.create(node, parts.engine(), volumes, calls, settings, self), "engine");
     this.conditions = new OwnConditions(context, calls, parts.hostCheck());
-    this.description = new LastDescription(calls, store);
+    this.storedDescription = new LastDescription(calls, store);
     this.processes = ProcessWatch.start(calls, clock, networks, self);
     networks.setListener(state -> self.tell(new AgentEvent.NetworksApplied(state)));
     this.tasks = new TaskControllers(context, steps, monitor);
-    this.queries = new LeaderRequestRouter(parts, self, calls, tasks, steps);
+    this.requestRouter = new LeaderRequestRouter(parts, self, calls, tasks, steps);
     this.fence = new AssignmentFence(context, calls, store);
     // Random, so that batch numbers differ from those before a restart of the daemon.
     long batchOffset = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
@@ -138,14 +138,14 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     timers.startTimerWithFixedDelay(
         Tick.REFRESH_ASSIGNMENTS, settings.describeInterval().multipliedBy(REFRESH_MULTIPLIER));
     if (usage.settings().enabled()) {
-      timers.startSingleTimer(SampleUsage.DUE, usage.untilNext());
+      timers.startSingleTimer(SampleUsage.DUE, usage.untilNextSample());
     }
     return this;
   }
 
   private void restore(TaskStore.Contents contents) {
     fence.restore(contents);
-    description.restore(contents);
+    storedDescription.restore(contents);
     contents.unreadable().forEach(file -> LOG.error(UNREADABLE_LOG_FORMAT, file));
     session.restore(contents);
     for (StoredTask task : contents.tasks()) {
@@ -161,14 +161,14 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     return newReceiveBuilder()
         .onMessage(DispatcherChanged.class, it -> connect(it.dispatcher()))
         .onMessage(RegisterAgain.class, this::onRegisterAgain)
-        .onMessage(AgentMessage.PaceChanged.class, it -> onPaced(it.pace()))
+        .onMessage(AgentMessage.PaceChanged.class, it -> onPaceChanged(it.pace()))
         .onMessage(AgentEvent.DispatcherGone.class, this::onDispatcherGone)
         .onMessage(Assignments.class, assignments -> applyAll(fence.receive(assignments)))
         .onMessage(AgentEvent.TermStored.class, written -> applyAll(fence.onTermStored(written)))
         .onMessage(AgentMessage.Networks.class, this::onNetworks)
         .onMessage(
             AgentEvent.NetworksApplied.class, it -> run(() -> session.networksApplied(it.state())))
-        .onMessage(AgentMessage.Ask.class, it -> run(() -> queries.handle(it)))
+        .onMessage(AgentMessage.Ask.class, it -> run(() -> requestRouter.handle(it)))
         .onMessage(ReportsStored.class, this::onReportsStored)
         .onMessage(AgentEvent.TaskReported.class, this::onReported)
         .onMessage(ProcessWatch.ProcessReport.class, it -> run(() -> session.report(it.report())))
@@ -195,7 +195,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onPostStop() {
-    queries.parts().transfers().close();
+    requestRouter.parts().transfers().close();
     calls.close();
     return Behaviors.same();
   }
@@ -215,7 +215,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   /** Stretches the periodic timers by the leader's factor ("pace"), which grows with the swarm. */
-  private Behavior<AgentMessage> onPaced(Frame.Pace pace) {
+  private Behavior<AgentMessage> onPaceChanged(Frame.Pace pace) {
     return Behaviors.withTimers(
         timers -> {
           pace.startTimer(timers, Tick.HEARTBEAT, settings.heartbeatInterval());
@@ -247,7 +247,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> applyAll(List<Assignments> accepted) {
-    fence.releaseNetworks().forEach(networks::update);
+    fence.takeNetworkUpdates().forEach(networks::update);
     conditions.setLeaderCondition(fence.condition());
     accepted.forEach(this::apply);
     return this;
@@ -316,9 +316,9 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       return this;
     }
     CompletableFuture<Done> unmounted =
-        calls.runUnbounded(
+        calls.runWithoutLimits(
             () -> {
-              volumes.leave();
+              volumes.unmountAll();
               return Done.getInstance();
             });
     getContext()
@@ -346,20 +346,20 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
           if (!timers.isTimerActive(Tick.FLUSH_REPORTS)) {
             timers.startSingleTimer(Tick.FLUSH_REPORTS, TaskReport.MAX_DELAY);
           }
-          return run(() -> session.hold(message.report()));
+          return run(() -> session.queueReport(message.report()));
         });
   }
 
   private Behavior<AgentMessage> onSampleUsage() {
     var _ =
-        calls.runLong(
+        calls.runSlowCall(
             settings.callTimeout(),
             () -> {
               usage.sample();
               return Done.getInstance();
             });
     return Behaviors.withTimers(
-        timers -> run(() -> timers.startSingleTimer(SampleUsage.DUE, usage.untilNext())));
+        timers -> run(() -> timers.startSingleTimer(SampleUsage.DUE, usage.untilNextSample())));
   }
 
   private Behavior<AgentMessage> onReportsStored(ReportsStored message) {
@@ -373,7 +373,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onDescribed(AgentEvent.DescriptionChanged message) {
-    return run(() -> session.updateDescription(description.save(message.description())));
+    return run(() -> session.updateDescription(storedDescription.save(message.description())));
   }
 
   private Behavior<AgentMessage> onEngineConnection(AgentEvent.EngineConnection message) {
@@ -385,7 +385,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     boolean isFirstFailure = !conditions.isEngineDown();
     conditions.setEngineCondition(message.condition());
     if (conditions.isEngineDown() && processes.hasRunningContainer()) {
-      description.takeFallback().ifPresent(session::updateDescription);
+      storedDescription.takeStored().ifPresent(session::updateDescription);
     }
     return Behaviors.withTimers(
         timers -> {
@@ -416,7 +416,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       case HEARTBEAT -> session.heartbeat(clock.instant(), conditions.all(), isAlive());
       case CHECK_HOST -> {
         conditions.checkHost();
-        fence.storePosition();
+        fence.storeLogPosition();
       }
       case ENGINE_GRACE_EXPIRED -> conditions.endEngineGrace();
       case FLUSH_REPORTS -> session.flushReports();

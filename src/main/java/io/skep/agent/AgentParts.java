@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The parts of the Skep daemon with which a node's {@link Agent} runs its tasks.
  *
  * @param networks is not closed by the agent
- * @param api serves the API to tasks; null if the Docker Engine cannot mount files of this host
- * @param moves null if no local volume can be moved to or from this node
+ * @param apiSockets serves the API to tasks; null if the Docker Engine cannot mount files of this
+ *     host
+ * @param volumeMoves null if no local volume can be moved to or from this node
  * @param storeDir where the agent stores its tasks, used by nothing else; created if missing
  * @param migrationDir where {@code skep migrate} keeps its data for a rollback to Docker Swarm
  */
@@ -34,11 +35,11 @@ public record AgentParts(
     AgentSettings settings,
     Engine engine,
     ContainerNetworks networks,
-    @Nullable ApiSockets api,
-    UsageSampler usage,
+    @Nullable ApiSockets apiSockets,
+    UsageSampler usageSampler,
     NodeVolumes volumes,
     NodeTransfers transfers,
-    @Nullable VolumeMoves moves,
+    @Nullable VolumeMoves volumeMoves,
     HostCheck hostCheck,
     Path storeDir,
     Path migrationDir,
@@ -52,9 +53,11 @@ public record AgentParts(
         calls,
         store,
         TmpfsDirectory.find(node.value()),
-        new TaskSockets(TmpfsDirectory.find(node.value() + ".sockets"), api),
+        new TaskSockets(TmpfsDirectory.find(node.value() + ".sockets"), apiSockets),
         volumes,
-        moves == null ? new ExpectedVolumeStore(engine, storeDir) : moves.data(),
+        volumeMoves == null
+            ? new ExpectedVolumeStore(engine, storeDir)
+            : volumeMoves.expectedVolumes(),
         settings);
   }
 }

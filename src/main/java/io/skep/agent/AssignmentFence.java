@@ -48,7 +48,7 @@ final class AssignmentFence {
   private AcceptedLogPosition position = AcceptedLogPosition.NONE;
   private AcceptedLogPosition storedPosition = AcceptedLogPosition.NONE;
   private boolean isFirstOfSession = true;
-  private boolean hasOlderLeader;
+  private boolean hasOutdatedLeader;
 
   AssignmentFence(ActorContext<AgentMessage> context, EngineCalls calls, TaskStore store) {
     this.context = context;
@@ -65,18 +65,18 @@ final class AssignmentFence {
 
   /** Returns the condition to report while this node rejects its leader; otherwise empty. */
   Optional<NodeCondition> condition() {
-    return position.leaderLostEvents() || hasOlderLeader
+    return position.leaderLostEvents() || hasOutdatedLeader
         ? Optional.of(LEADER_BEHIND)
         : Optional.empty();
   }
 
   /** Stores the leader's log position if it has changed. A stale value only weakens the check. */
-  void storePosition() {
+  void storeLogPosition() {
     if (!position.equals(storedPosition)) {
       AcceptedLogPosition current = position;
       storedPosition = current;
       var _ =
-          calls.runUnbounded(
+          calls.runWithoutLimits(
               () -> {
                 store.writeLogPosition(current);
                 return current;
@@ -87,7 +87,7 @@ final class AssignmentFence {
   /** Receives assignments, and returns those that may be applied now. */
   List<Assignments> receive(Assignments assignments) {
     if (assignments.term() < term) {
-      hasOlderLeader = isFirstOfSession;
+      hasOutdatedLeader = isFirstOfSession;
       if (assignments.term() != lastRejectedTerm) {
         lastRejectedTerm = assignments.term();
         LOG.warn(
@@ -99,9 +99,9 @@ final class AssignmentFence {
     }
     position = position.advance(assignments.term(), assignments.position(), isFirstOfSession);
     isFirstOfSession = false;
-    hasOlderLeader = false;
+    hasOutdatedLeader = false;
     if (position.leaderLostEvents()) {
-      storePosition();
+      storeLogPosition();
       return List.of();
     }
     term = assignments.term();
@@ -117,8 +117,8 @@ final class AssignmentFence {
    * first assignments of their session. Updates from a rejected leader are dropped, because they
    * would disconnect the containers that this leader does not know.
    */
-  List<NetworkUpdate> releaseNetworks() {
-    boolean isRejected = hasOlderLeader || (position.leaderLostEvents() && !isFirstOfSession);
+  List<NetworkUpdate> takeNetworkUpdates() {
+    boolean isRejected = hasOutdatedLeader || (position.leaderLostEvents() && !isFirstOfSession);
     if (isFirstOfSession && !isRejected) {
       return List.of();
     }
@@ -143,7 +143,7 @@ final class AssignmentFence {
     if (!writing) {
       writing = true;
       context.pipeToSelf(
-          calls.runUnbounded(
+          calls.runWithoutLimits(
               () -> {
                 store.writeTerm(newTerm);
                 return newTerm;
@@ -164,7 +164,7 @@ final class AssignmentFence {
   /** Starts a new session with a leader, and discards the waiting assignments. */
   void reset() {
     isFirstOfSession = true;
-    hasOlderLeader = false;
+    hasOutdatedLeader = false;
     pending.clear();
   }
 }

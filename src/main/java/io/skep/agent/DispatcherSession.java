@@ -172,8 +172,8 @@ final class DispatcherSession {
   }
 
   /** Queues a report until the next {@link #report} or {@link #flushReports}. */
-  void hold(TaskReport report) {
-    reports.hold(report);
+  void queueReport(TaskReport report) {
+    reports.addDeferred(report);
   }
 
   void flushReports() {

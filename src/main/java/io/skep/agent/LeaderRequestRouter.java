@@ -28,7 +28,7 @@ record LeaderRequestRouter(
     TaskSteps steps) {
 
   void handle(AgentMessage.Ask message) {
-    VolumeMoves moves = parts.moves();
+    VolumeMoves moves = parts.volumeMoves();
     CompletableFuture<AgentAnswer> response =
         switch (message.question()) {
           case AgentQuestion.ReadOutput request -> tasks.lastOutput(request);
@@ -40,24 +40,24 @@ record LeaderRequestRouter(
           case AgentQuestion.KeepImage request -> steps.awaitedImages().answer(request);
           case AgentQuestion.MountVolume request -> mount(request);
           case AgentQuestion.UnmountVolume request ->
-              calls.runUnbounded(() -> parts.volumes().unmount(request, parts.node()));
+              calls.runWithoutLimits(() -> parts.volumes().unmount(request, parts.node()));
           case AgentQuestion.ReadUsage request ->
-              calls.runUnbounded(() -> parts.usage().answer(request));
-          case AgentQuestion.ReadLoad _ -> calls.runUnbounded(parts.hostCheck()::measureLoad);
+              calls.runWithoutLimits(() -> parts.usageSampler().answer(request));
+          case AgentQuestion.ReadLoad _ -> calls.runWithoutLimits(parts.hostCheck()::measureLoad);
           case AgentQuestion.ReadInventory request ->
-              steps.inventory(request.query(), parts.node());
+              steps.queryInventory(request.query(), parts.node());
           case AgentQuestion.CheckVolumes request when moves != null ->
               moves
                   .protectFromPrune(request.volumes())
                   .thenCompose(_ -> steps.checkVolumes(request));
           // Deletes the data for a return to Docker Swarm.
-          case AgentQuestion.FinishMigration _ -> calls.runUnbounded(this::finishMigration);
+          case AgentQuestion.FinishMigration _ -> calls.runWithoutLimits(this::finishMigration);
           case AgentQuestion.ChangeContainer request -> steps.changeContainer(request);
           case AgentQuestion.Transfer request -> parts.transfers().answer(request);
           case AgentQuestion.CancelTransfer request ->
-              calls.runUnbounded(() -> parts.transfers().cancel(request));
+              calls.runWithoutLimits(() -> parts.transfers().cancel(request));
           case null, default ->
-              calls.runUnbounded(() -> parts.networks().answer(message.question()));
+              calls.runWithoutLimits(() -> parts.networks().answer(message.question()));
         };
     var _ =
         response
@@ -81,7 +81,7 @@ record LeaderRequestRouter(
   }
 
   private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume request) {
-    return calls.runUnbounded(
+    return calls.runWithoutLimits(
         () -> {
           AgentAnswer answer = parts.volumes().mount(request);
           // Wake the tasks that wait for this volume.

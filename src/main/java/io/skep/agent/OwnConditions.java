@@ -49,7 +49,7 @@ final class OwnConditions {
       isChecking = true;
       List<NodeCondition> previous = hostConditions;
       context.pipeToSelf(
-          calls.runUnbounded(hostCheck::findConditions),
+          calls.runWithoutLimits(hostCheck::findConditions),
           (found, failure) -> {
             if (failure != null) {
               LOG.debug("the check of this host has failed", failure);

@@ -73,7 +73,7 @@ final class ProcessWatch {
       ActorRef<AgentMessage> agent) {
     ProcessWatch watch = new ProcessWatch(new ContainerProcesses(), networks::setTaskProcesses);
     var _ =
-        calls.runUnbounded(
+        calls.runWithoutLimits(
             () -> {
               while (true) {
                 Thread.sleep(POLL_INTERVAL);

@@ -31,7 +31,7 @@ final class ReportQueue {
   }
 
   /** Adds a report that is not due until the next {@link #add} or {@link #markAllDue}. */
-  void hold(TaskReport report) {
+  void addDeferred(TaskReport report) {
     waiting.add(report);
   }
 

@@ -1,6 +1,6 @@
 package io.skep.api;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Router;
@@ -34,7 +34,7 @@ public final class SwarmApi {
       EngineProxy engineProxy,
       SwarmLifecycle lifecycle,
       Duration idempotencyTtl) {
-    new MembershipRoutes(lifecycle, new Gate(lifecycle)).addTo(routes);
+    new MembershipRoutes(lifecycle, new ManagerGate(lifecycle)).addTo(routes);
     addObjectRoutes(routes, engineProxy, lifecycle, idempotencyTtl);
   }
 
@@ -46,12 +46,12 @@ public final class SwarmApi {
       Duration idempotencyTtl) {
     addObjectRoutes(routes, engineProxy, lifecycle, idempotencyTtl);
     ForwardedNetworks.add(routes, engineProxy, lifecycle);
-    new VolumeChanges(new Gate(lifecycle), idempotencyTtl).addTo(routes);
+    new VolumeChanges(new ManagerGate(lifecycle), idempotencyTtl).addTo(routes);
   }
 
   /** Runs a write on the leader, once per idempotency key, and its dry run on this manager. */
-  private static Handler asWrite(Gate gate, Idempotency idempotency, Handler handler) {
-    return gate.onLeaderWithDryRun(idempotency.once(handler), handler);
+  private static Handler asWrite(ManagerGate gate, Idempotency idempotency, Handler handler) {
+    return gate.onLeaderWithDryRun(idempotency.oncePerKey(handler), handler);
   }
 
   private static void addObjectRoutes(
@@ -59,9 +59,9 @@ public final class SwarmApi {
       EngineProxy engineProxy,
       SwarmLifecycle lifecycle,
       Duration idempotencyTtl) {
-    MissingNetworks missing = new MissingNetworks(new LocalNetworks(engineProxy));
-    Gate gate = new Gate(lifecycle);
-    ImageDigestResolver pins = new ImageDigestResolver(new RegistryLookup(engineProxy), gate);
+    MissingNetworks missingNetworks = new MissingNetworks(new LocalNetworks(engineProxy));
+    ManagerGate gate = new ManagerGate(lifecycle);
+    ImageDigestResolver digests = new ImageDigestResolver(new RegistryLookup(engineProxy), gate);
     Idempotency idempotency = new Idempotency(gate, idempotencyTtl);
     Router.Builder swarm = Router.builder();
     new SwarmRoutes(gate).addTo(swarm);
@@ -74,8 +74,10 @@ public final class SwarmApi {
         swarm.build(),
         (method, handler) ->
             switch (method) {
-              case "GET" -> LimitedReads.reading(gate, handler);
-              case "POST" -> missing.explaining(pins.pinning(asWrite(gate, idempotency, handler)));
+              case "GET" -> LimitedReads.filteredRead(gate, handler);
+              case "POST" ->
+                  missingNetworks.withExplanation(
+                      digests.withPinnedImage(asWrite(gate, idempotency, handler)));
               default -> gate.onLeader(handler);
             });
     // Only the leader has sessions with the agents, which read the logs.

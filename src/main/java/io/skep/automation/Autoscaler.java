@@ -42,7 +42,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     @Nullable Autoscaling scaling;
     Duration cooldownEnd = Duration.ZERO;
     Duration nextCheck = Duration.ZERO;
-    long rounds;
+    long measurementCount;
     @Nullable LoadRequest request;
     Duration requestedAt = Duration.ZERO;
     @Nullable ScalingPlan executing;
@@ -78,7 +78,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
   }
 
   @Override
-  public List<Step<LoadRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
+  public List<LoopStep<LoadRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
     time = time.plus(elapsed);
     view.services()
         .forEach(
@@ -87,7 +87,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
                 states.computeIfAbsent(id, unseen -> initialState(entry.value(), now));
               }
             });
-    List<Step<LoadRequest>> steps = new ArrayList<>();
+    List<LoopStep<LoadRequest>> steps = new ArrayList<>();
     for (var all = states.entrySet().iterator(); all.hasNext(); ) {
       var each = all.next();
       ServiceState state = each.getValue();
@@ -116,8 +116,10 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
   }
 
   /** Restarts the cooldown if the service has changed or is still being updated. */
-  private List<Step<LoadRequest>> applyChanges(ServiceState state, Service service) {
-    if (!state.scaled && service.stable().hasSettled() && service.spec().equals(state.spec)) {
+  private List<LoopStep<LoadRequest>> applyChanges(ServiceState state, Service service) {
+    if (!state.scaled
+        && service.withoutCanaries().hasNoOpenUpdate()
+        && service.spec().equals(state.spec)) {
       return List.of();
     }
     Autoscaling scaling = Autoscaling.of(service.spec()).orElse(null);
@@ -132,7 +134,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     return cancel(state);
   }
 
-  private List<Step<LoadRequest>> check(
+  private List<LoopStep<LoadRequest>> check(
       SwarmView view, ServiceId id, ServiceState state, Service service) {
     Autoscaling scaling = state.scaling;
     long replicas = service.spec().replicas().orElse(0L);
@@ -149,9 +151,9 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
       state.problems.clear();
       return List.of();
     }
-    List<Step<LoadRequest>> pauseReport = state.problems.checkPausedUpdate(service);
+    List<LoopStep<LoadRequest>> pauseReport = state.problems.checkPausedUpdate(service);
     if (state.executing != null
-        || !service.stable().hasSettled()
+        || !service.withoutCanaries().hasNoOpenUpdate()
         || time.compareTo(state.nextCheck) < 0) {
       return pauseReport;
     }
@@ -164,32 +166,33 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     }
     state.nextCheck = time.plus(interval);
     state.requestedAt = time;
-    state.request = ScalingPlan.loadRequest(view, id, scaling, ++requestCount, state.rounds++);
-    return List.of(new Step.Request<>(state.request));
+    state.request =
+        ScalingPlan.loadRequest(view, id, scaling, ++requestCount, state.measurementCount++);
+    return List.of(new LoopStep.Request<>(state.request));
   }
 
-  private static List<Step<LoadRequest>> timeOut(ServiceState state) {
-    List<Step<LoadRequest>> steps = new ArrayList<>(cancel(state));
+  private static List<LoopStep<LoadRequest>> timeOut(ServiceState state) {
+    List<LoopStep<LoadRequest>> steps = new ArrayList<>(cancel(state));
     steps.addAll(
         state.problems.raise(
             "its load was not measured within " + REQUEST_TIMEOUT.toSeconds() + " s"));
     return steps;
   }
 
-  private static List<Step<LoadRequest>> cancel(ServiceState state) {
+  private static List<LoopStep<LoadRequest>> cancel(ServiceState state) {
     LoadRequest request = state.request;
     state.request = null;
-    return request == null ? List.of() : List.of(new Step.Cancel<>(request));
+    return request == null ? List.of() : List.of(new LoopStep.Cancel<>(request));
   }
 
   @Override
-  public List<Step<LoadRequest>> onResponse(SwarmView view, LoadRequest request, Load load) {
+  public List<LoopStep<LoadRequest>> onResponse(SwarmView view, LoadRequest request, Load load) {
     ServiceState state = takePending(request);
     return state == null ? List.of() : execute(state, ScalingPlan.of(view, limits, request, load));
   }
 
   @Override
-  public List<Step<LoadRequest>> onFailure(SwarmView view, LoadRequest request, String reason) {
+  public List<LoopStep<LoadRequest>> onFailure(SwarmView view, LoadRequest request, String reason) {
     ServiceState state = takePending(request);
     return state == null ? List.of() : state.problems.raise(reason);
   }
@@ -204,8 +207,8 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     return state;
   }
 
-  private static List<Step<LoadRequest>> execute(ServiceState state, ScalingPlan plan) {
-    Step<LoadRequest> change = plan.change();
+  private static List<LoopStep<LoadRequest>> execute(ServiceState state, ScalingPlan plan) {
+    LoopStep<LoadRequest> change = plan.change();
     if (change == null) {
       return reportLimit(state, plan);
     }
@@ -214,8 +217,8 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
   }
 
   @Override
-  public List<Step<LoadRequest>> onExecuted(
-      SwarmView view, Step.Change<LoadRequest> change, CommandResult result) {
+  public List<LoopStep<LoadRequest>> onExecuted(
+      SwarmView view, LoopStep.ServiceChange<LoadRequest> change, CommandResult result) {
     ServiceState state = states.get(change.id());
     ScalingPlan plan = state == null ? null : state.executing;
     if (state == null || plan == null) {
@@ -228,7 +231,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
         .orElseGet(() -> reportLimit(state, plan));
   }
 
-  private static List<Step<LoadRequest>> reportLimit(ServiceState state, ScalingPlan plan) {
+  private static List<LoopStep<LoadRequest>> reportLimit(ServiceState state, ScalingPlan plan) {
     Exceeded exceeded = plan.exceededLimit();
     if (exceeded == null) {
       state.problems.clear();

@@ -30,14 +30,18 @@ public interface ControlLoop<Q, A> {
   boolean appliesTo(ServiceSpec spec);
 
   /** Advances time: {@code elapsed} is monotonic, whereas the wall-clock {@code now} may jump. */
-  List<Step<Q>> tick(SwarmView view, Duration elapsed, Instant now);
+  List<LoopStep<Q>> tick(SwarmView view, Duration elapsed, Instant now);
 
-  List<Step<Q>> onResponse(SwarmView view, Q request, A response);
+  List<LoopStep<Q>> onResponse(SwarmView view, Q request, A response);
 
-  List<Step<Q>> onFailure(SwarmView view, Q request, String reason);
+  List<LoopStep<Q>> onFailure(SwarmView view, Q request, String reason);
 
-  /** Handles the result of a {@link Step.Change}; the swarm state already shows its effect. */
-  List<Step<Q>> onExecuted(SwarmView view, Step.Change<Q> change, CommandResult result);
+  /**
+   * Handles the result of a {@link LoopStep.ServiceChange}; the swarm state already shows its
+   * effect.
+   */
+  List<LoopStep<Q>> onExecuted(
+      SwarmView view, LoopStep.ServiceChange<Q> change, CommandResult result);
 
   /** Whether the loop needs no ticks until a service opts in. */
   boolean isIdle();

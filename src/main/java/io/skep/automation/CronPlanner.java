@@ -109,6 +109,6 @@ public final class CronPlanner implements Planner<ServiceId> {
   }
 
   private static boolean isScheduled(SwarmView view, ServiceId id) {
-    return view.service(id).filter(entry -> Schedule.isRequested(entry.value().spec())).isPresent();
+    return view.service(id).filter(entry -> Schedule.isSetOn(entry.value().spec())).isPresent();
   }
 }

@@ -40,7 +40,7 @@ final class DigestLookups {
   /** Services with equal keys share one lookup. */
   record Key(String image, String credentials) {
     /** Returns the registry and the credentials, which is the unit that a registry throttles. */
-    Key account() {
+    Key throttleKey() {
       return new Key(ImageName.registry(image), credentials);
     }
 
@@ -63,7 +63,7 @@ final class DigestLookups {
 
   private static final class Lookup {
     final Key key;
-    final Key account;
+    final Key throttleKey;
     @Nullable DigestRequest request;
     @Nullable Result result;
     long number;
@@ -77,7 +77,7 @@ final class DigestLookups {
 
     Lookup(Key key) {
       this.key = key;
-      this.account = key.account();
+      this.throttleKey = key.throttleKey();
     }
 
     void complete(@Nullable String digest, @Nullable String problem) {
@@ -104,15 +104,15 @@ final class DigestLookups {
   }
 
   /** Drops the lookups that no service uses any more, and cancels requests that have timed out. */
-  List<Step<DigestRequest>> expire(Set<Key> used, Duration time) {
-    List<Step<DigestRequest>> steps = new ArrayList<>();
+  List<LoopStep<DigestRequest>> expire(Set<Key> used, Duration time) {
+    List<LoopStep<DigestRequest>> steps = new ArrayList<>();
     lookups.forEach(
         (key, lookup) -> {
           DigestRequest request = lookup.request;
           boolean timedOut =
               time.compareTo(lookup.requestedAt.plus(ControlLoop.REQUEST_TIMEOUT)) >= 0;
           if (request != null && (timedOut || !used.contains(key))) {
-            steps.add(new Step.Cancel<>(request));
+            steps.add(new LoopStep.Cancel<>(request));
             fail(
                 lookup, "no answer within " + ControlLoop.REQUEST_TIMEOUT.toSeconds() + " s", time);
           }
@@ -126,22 +126,22 @@ final class DigestLookups {
    * Starts the requests that backoff and throttling allow, least recently requested first. Each due
    * lookup comes with the shortest check interval of the services that wait for it.
    */
-  List<Step<DigestRequest>> startRequests(Map<Key, Duration> dueIntervals, Duration time) {
+  List<LoopStep<DigestRequest>> startRequests(Map<Key, Duration> dueIntervals, Duration time) {
     dueIntervals.keySet().forEach(key -> lookups.computeIfAbsent(key, Lookup::new));
     Map<Key, Integer> inFlight = new HashMap<>();
     List<Lookup> due = new ArrayList<>();
     for (Lookup lookup : lookups.values()) {
       if (lookup.request != null) {
-        inFlight.merge(lookup.account, 1, Integer::sum);
+        inFlight.merge(lookup.throttleKey, 1, Integer::sum);
       } else if (dueIntervals.containsKey(lookup.key) && time.compareTo(lookup.notBefore) >= 0) {
         due.add(lookup);
       }
     }
     due.sort(Comparator.comparingLong(lookup -> lookup.number));
-    List<Step<DigestRequest>> steps = new ArrayList<>();
+    List<LoopStep<DigestRequest>> steps = new ArrayList<>();
     for (Lookup lookup : due) {
-      if (!throttledUntil.containsKey(lookup.account)
-          && inFlight.merge(lookup.account, 1, Integer::sum) <= MAX_CONCURRENT) {
+      if (!throttledUntil.containsKey(lookup.throttleKey)
+          && inFlight.merge(lookup.throttleKey, 1, Integer::sum) <= MAX_CONCURRENT) {
         lookup.interval = dueIntervals.getOrDefault(lookup.key, Duration.ZERO);
         steps.add(startRequest(lookup, false, time));
       }
@@ -149,7 +149,7 @@ final class DigestLookups {
     return steps;
   }
 
-  private Step<DigestRequest> startRequest(Lookup lookup, boolean viaEngine, Duration time) {
+  private LoopStep<DigestRequest> startRequest(Lookup lookup, boolean viaEngine, Duration time) {
     Key key = lookup.key;
     lookup.number = ++requestCount;
     lookup.requestedAt = time;
@@ -158,11 +158,11 @@ final class DigestLookups {
       lookup.engineNotBefore = time.plus(ENGINE_RETRY_DELAY);
     }
     lookup.request = new DigestRequest(lookup.number, key.image(), key.credentials(), viaEngine);
-    return new Step.Request<>(lookup.request);
+    return new LoopStep.Request<>(lookup.request);
   }
 
   /** Handles a response, and returns the fallback request to the engine if one is needed. */
-  List<Step<DigestRequest>> onResponse(
+  List<LoopStep<DigestRequest>> onResponse(
       DigestRequest request, DigestResponse response, Duration time) {
     Lookup lookup = lookups.get(new Key(request.image(), request.credentials()));
     if (lookup == null || !request.equals(lookup.request)) {
@@ -187,7 +187,7 @@ final class DigestLookups {
             retryAfter.isPositive() ? Durations.min(retryAfter, MAX_RETRY_AFTER) : backOff(lookup);
         // Add a control loop tick, because part of the current one has already passed.
         Duration until = time.plus(wait).plus(ControlLoop.TICK);
-        throttledUntil.merge(lookup.account, until, Durations::max);
+        throttledUntil.merge(lookup.throttleKey, until, Durations::max);
       }
       case DigestResponse.NeedsEngine(String reason) when request.viaEngine() ->
           fail(lookup, reason, time);

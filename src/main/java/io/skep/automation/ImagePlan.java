@@ -21,9 +21,9 @@ public final class ImagePlan {
     String[] parts = spec.image().split("@", 2);
     return Optional.of(parts[0])
         .filter(_ -> PinnedImage.of(spec.image()).isEmpty())
-        .filter(name -> parts.length == 1 || ImageName.isTagged(name))
+        .filter(name -> parts.length == 1 || ImageName.hasTagOrDigest(name))
         .map(ImageName::familiar)
-        .filter(ImageName::isTagged);
+        .filter(ImageName::hasTagOrDigest);
   }
 
   /** Whether updating the image would interrupt a running job. */
@@ -40,14 +40,14 @@ public final class ImagePlan {
   }
 
   /** Returns the service update to a digest; empty if it has it, or was rolled back from it. */
-  public static Optional<Step.Change<DigestRequest>> of(
+  public static Optional<LoopStep.ServiceChange<DigestRequest>> of(
       SwarmView view, ServiceId id, Service service, String digest) {
     return tag(service.spec())
         .filter(tag -> !service.spec().image().endsWith("@" + digest))
         .filter(tag -> !wasRolledBack(service, digest))
         .map(
             tag ->
-                Step.Change.to(
+                LoopStep.ServiceChange.to(
                     view,
                     id,
                     Automatic.Kind.IMAGE,

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ImageTracker implements ControlLoop<DigestRequest, DigestResponse> {
   private static final String ROLLED_BACK_SUFFIX = " was rolled back, and is not tried again";
 
-  private final Decrypter secrets;
+  private final Decrypter decrypter;
   private final DigestLookups lookups = new DigestLookups();
   private final Map<ServiceId, ServiceState> states =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
@@ -59,7 +59,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     @Nullable Duration checkedAt;
 
     /** The result whose update command is in flight. */
-    DigestLookups.@Nullable Result executing;
+    DigestLookups.@Nullable Result pendingResult;
 
     ServiceState(Service service) {
       problems = new ProblemTracker(service.name());
@@ -67,8 +67,8 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
   }
 
   /** Registry credentials are decrypted for comparison, as equal ones differ in ciphertext. */
-  public ImageTracker(Decrypter secrets) {
-    this.secrets = secrets;
+  public ImageTracker(Decrypter decrypter) {
+    this.decrypter = decrypter;
   }
 
   @Override
@@ -82,7 +82,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
   }
 
   @Override
-  public List<Step<DigestRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
+  public List<LoopStep<DigestRequest>> tick(SwarmView view, Duration elapsed, Instant now) {
     time = time.plus(elapsed);
     wallClock = now;
     view.services()
@@ -96,20 +96,22 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
   }
 
   @Override
-  public List<Step<DigestRequest>> onResponse(
+  public List<LoopStep<DigestRequest>> onResponse(
       SwarmView view, DigestRequest request, DigestResponse response) {
-    List<Step<DigestRequest>> steps = new ArrayList<>(lookups.onResponse(request, response, time));
+    List<LoopStep<DigestRequest>> steps =
+        new ArrayList<>(lookups.onResponse(request, response, time));
     steps.addAll(advance(view));
     return steps;
   }
 
   @Override
-  public List<Step<DigestRequest>> onFailure(SwarmView view, DigestRequest request, String reason) {
+  public List<LoopStep<DigestRequest>> onFailure(
+      SwarmView view, DigestRequest request, String reason) {
     return onResponse(view, request, new DigestResponse.Failed(reason));
   }
 
-  private List<Step<DigestRequest>> advance(SwarmView view) {
-    List<Step<DigestRequest>> steps = new ArrayList<>();
+  private List<LoopStep<DigestRequest>> advance(SwarmView view) {
+    List<LoopStep<DigestRequest>> steps = new ArrayList<>();
     Set<DigestLookups.Key> used = new HashSet<>();
     Map<DigestLookups.Key, Duration> dueIntervals = new LinkedHashMap<>();
     for (var all = states.entrySet().iterator(); all.hasNext(); ) {
@@ -125,7 +127,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
       if (key != null) {
         used.add(key);
         steps.addAll(state.problems.checkPausedUpdate(service));
-        if (isDue(state) && service.hasSettled() && !service.isStopped()) {
+        if (isDue(state) && service.hasNoOpenUpdate() && !service.isStopped()) {
           lookups
               .result(key)
               .filter(result -> isFresh(state, result))
@@ -141,7 +143,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
   }
 
   /** Refreshes the state of a service if its spec or credentials have changed. */
-  private List<Step<DigestRequest>> applyChanges(ServiceState state, Service service) {
+  private List<LoopStep<DigestRequest>> applyChanges(ServiceState state, Service service) {
     ServiceSpec spec = service.spec();
     Sealed credentials = service.registryAuth();
     if (spec.equals(state.spec) && Objects.equals(credentials, state.credentials)) {
@@ -166,7 +168,8 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     }
     try {
       state.key =
-          new DigestLookups.Key(tag.get(), credentials == null ? "" : secrets.decrypt(credentials));
+          new DigestLookups.Key(
+              tag.get(), credentials == null ? "" : decrypter.decrypt(credentials));
     } catch (IllegalStateException otherKey) {
       return state.problems.raise("its credentials cannot be read: " + otherKey.getMessage());
     }
@@ -181,7 +184,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
   }
 
   private boolean isDue(ServiceState state) {
-    return state.executing == null
+    return state.pendingResult == null
         && (state.checkedAt == null || time.compareTo(state.checkedAt.plus(state.interval)) >= 0);
   }
 
@@ -192,14 +195,14 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
         && time.compareTo(result.requestedAt().plus(maxAge)) < 0;
   }
 
-  private List<Step<DigestRequest>> handleResult(
+  private List<LoopStep<DigestRequest>> handleResult(
       SwarmView view,
       ServiceId id,
       ServiceState state,
       Service service,
       DigestLookups.Result result) {
     String digest = result.digest();
-    Optional<Step.Change<DigestRequest>> change =
+    Optional<LoopStep.ServiceChange<DigestRequest>> change =
         digest == null ? Optional.empty() : ImagePlan.of(view, id, service, digest);
     if (change.isEmpty()) {
       return finishCheck(
@@ -212,19 +215,19 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     if (ImagePlan.wouldInterruptJob(view, id, service, wallClock)) {
       return List.of();
     }
-    state.executing = result;
+    state.pendingResult = result;
     return List.of(change.get());
   }
 
   @Override
-  public List<Step<DigestRequest>> onExecuted(
-      SwarmView view, Step.Change<DigestRequest> change, CommandResult outcome) {
+  public List<LoopStep<DigestRequest>> onExecuted(
+      SwarmView view, LoopStep.ServiceChange<DigestRequest> change, CommandResult outcome) {
     ServiceState state = states.get(change.id());
-    DigestLookups.Result result = state == null ? null : state.executing;
+    DigestLookups.Result result = state == null ? null : state.pendingResult;
     if (state == null || result == null) {
       return List.of();
     }
-    state.executing = null;
+    state.pendingResult = null;
     Optional<String> refusal = ProblemTracker.refusalOf(outcome);
     // After a concurrent change the service is still due, so the next tick tries again.
     return refusal.isPresent() || outcome instanceof CommandResult.Done
@@ -232,7 +235,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
         : List.of();
   }
 
-  private static List<Step<DigestRequest>> finishCheck(
+  private static List<LoopStep<DigestRequest>> finishCheck(
       ServiceState state, DigestLookups.Result result, Optional<String> refusal) {
     if (!result.key().equals(state.key)) {
       return List.of();

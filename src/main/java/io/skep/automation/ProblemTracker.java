@@ -41,17 +41,17 @@ final class ProblemTracker {
   }
 
   /** Sets the current problem; returns a control loop step that logs it, unless already logged. */
-  <Q> List<Step<Q>> raise(String text) {
+  <Q> List<LoopStep<Q>> raise(String text) {
     String brief = PlainText.shortened(text, MAX_TEXT_LENGTH + 1);
     current = new AutomationProblem(service, brief.replaceAll("\\p{C}", " "));
     return reported.size() < MAX_REPORTS && reported.add(brief)
-        ? List.of(new Step.Report<>(current))
+        ? List.of(new LoopStep.Report<>(current))
         : List.of();
   }
 
   /** Raises a problem while the service's update is paused, and clears it afterwards. */
-  <Q> List<Step<Q>> checkPausedUpdate(Service latest) {
-    if (latest.hasPaused() && !latest.hasSettled()) {
+  <Q> List<LoopStep<Q>> checkPausedUpdate(Service latest) {
+    if (latest.hasPausedUpdate() && !latest.hasNoOpenUpdate()) {
       return raise(PAUSED);
     }
     clearIfItEndsWith(PAUSED);

@@ -43,10 +43,10 @@ import java.util.stream.Stream;
  * service's parallelism, delay and order, and survives a change of leader.
  *
  * @param command updates the service to {@code spec}, unless it has changed in the meantime
- * @param end the swarm state after the update, as a simulation ({@link Forecast}) predicts it
+ * @param viewAfter the swarm state after the update, as a simulation ({@link Forecast}) predicts it
  */
 public record Rebalancing(
-    ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView end) {
+    ServiceSpec spec, ServiceCommand command, List<Move> moves, SwarmView viewAfter) {
   private static final int MAX_MOVES = 200;
 
   /** A task that is expected to move, and the local volumes that would stay on its old node. */
@@ -66,10 +66,10 @@ public record Rebalancing(
    * Returns why a service must not be rebalanced; empty if it may be. Its {@link DataPolicy} says
    * whether a task may leave its data behind; if that does not decide, the user must name it.
    */
-  public static Optional<String> obstacle(SwarmView view, ServiceId id, boolean namedByUser) {
+  public static Optional<String> skipReason(SwarmView view, ServiceId id, boolean namedByUser) {
     Service service = view.service(id).orElseThrow().value();
     ServiceSpec spec = service.spec();
-    if (!service.hasSettled()) {
+    if (!service.hasNoOpenUpdate()) {
       return Optional.of("its update is not complete");
     }
     // A rebalance request covers all services, so nobody has approved it for this one.
@@ -86,7 +86,7 @@ public record Rebalancing(
               + DataPolicy.LABEL
               + "=never");
     }
-    return namedByUser || policy instanceof DataPolicy.Freely || spec.replicas().isEmpty()
+    return namedByUser || policy instanceof DataPolicy.MoveFreely || spec.replicas().isEmpty()
         ? Optional.empty()
         : Optional.of(dataAdvice(spec));
   }
@@ -119,7 +119,7 @@ public record Rebalancing(
    * would not spread it more evenly, or if the budget for the simulation runs out.
    */
   public static Optional<Rebalancing> of(
-      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, ForecastBudget effort) {
+      SwarmView view, ServiceId id, Meta meta, Supplier<TaskId> ids, ForecastBudget budget) {
     Service service = view.service(id).orElseThrow().value();
     if (service.spec().replicas().isEmpty()) {
       return Optional.empty();
@@ -129,8 +129,8 @@ public record Rebalancing(
     for (List<Long> slots = slotsToMove(view, id, service); !slots.isEmpty(); ) {
       ServiceSpec spec = RebalanceLabel.set(service.spec(), service.revision() + 1, slots);
       Forecast.Outcome outcome =
-          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids, effort);
-      if (!effort.shouldContinue().getAsBoolean()) {
+          Forecast.of(view, id, List.of(new ServiceEvent.ServiceUpdated(spec)), meta, ids, budget);
+      if (!budget.shouldContinue().getAsBoolean()) {
         return Optional.empty();
       }
       SwarmView end = outcome.finalView();
@@ -146,7 +146,7 @@ public record Rebalancing(
                         after.getOrDefault(slot, from),
                         outcome.actions().stream()
                             .filter(move -> move.slot() == slot)
-                            .flatMap(move -> move.leftBehind().stream())
+                            .flatMap(move -> move.volumesLeftBehind().stream())
                             .toList());
                   })
               .filter(move -> !move.from().equals(move.to()))
@@ -156,7 +156,8 @@ public record Rebalancing(
             ? Optional.of(
                 new Rebalancing(
                     spec,
-                    Step.Change.to(view, id, Automatic.Kind.REBALANCE, spec, "rebalancing")
+                    LoopStep.ServiceChange.to(
+                            view, id, Automatic.Kind.REBALANCE, spec, "rebalancing")
                         .command(),
                     moves,
                     end))
@@ -171,31 +172,32 @@ public record Rebalancing(
   private static List<Long> slotsToMove(SwarmView view, ServiceId id, Service service) {
     TaskSpec template = service.spec().taskTemplate();
     Placement placement = template == null ? null : template.placement();
-    Map<NodeId, TaskCounts> loads = new TreeMap<>();
+    Map<NodeId, TaskCounts> taskCounts = new TreeMap<>();
     view.nodes()
         .forEach(
             (node, entry) -> {
               if (entry.value().isReady()
                   && entry.value().isActive()
-                  && entry.value().conditions().stream().noneMatch(each -> each.blocks(true))
-                  && Eligibility.meets(node, entry.value(), placement)) {
-                loads.put(node, load(view, id, node));
+                  && entry.value().conditions().stream().noneMatch(each -> each.blocksTasks(true))
+                  && Eligibility.meetsConstraints(node, entry.value(), placement)) {
+                taskCounts.put(node, countTasks(view, id, node));
               }
             });
-    Comparator<NodeId> byLoad =
-        Comparator.comparing(node -> Objects.requireNonNull(loads.get(node)), TaskCounts.ORDER);
+    Comparator<NodeId> byTaskCounts =
+        Comparator.comparing(
+            node -> Objects.requireNonNull(taskCounts.get(node)), TaskCounts.ORDER);
     Map<Long, NodeId> movable = nodesBySlot(view, id);
-    movable.values().retainAll(loads.keySet());
+    movable.values().retainAll(taskCounts.keySet());
     List<Long> slots = new ArrayList<>();
     while (!movable.isEmpty() && slots.size() < MAX_MOVES) {
       Map.Entry<Long, NodeId> fullest =
-          Collections.max(movable.entrySet(), Map.Entry.comparingByValue(byLoad));
-      NodeId emptiest = Collections.min(loads.keySet(), byLoad);
-      loads.merge(fullest.getValue(), new TaskCounts(-1, -1), TaskCounts::plus);
-      if (byLoad.compare(emptiest, fullest.getValue()) >= 0) {
+          Collections.max(movable.entrySet(), Map.Entry.comparingByValue(byTaskCounts));
+      NodeId emptiest = Collections.min(taskCounts.keySet(), byTaskCounts);
+      taskCounts.merge(fullest.getValue(), new TaskCounts(-1, -1), TaskCounts::plus);
+      if (byTaskCounts.compare(emptiest, fullest.getValue()) >= 0) {
         break;
       }
-      loads.merge(emptiest, new TaskCounts(1, 1), TaskCounts::plus);
+      taskCounts.merge(emptiest, new TaskCounts(1, 1), TaskCounts::plus);
       slots.add(fullest.getKey());
       movable.remove(slots.getLast());
     }
@@ -217,7 +219,7 @@ public record Rebalancing(
     return nodesBySlot;
   }
 
-  private static TaskCounts load(SwarmView view, ServiceId id, NodeId node) {
+  private static TaskCounts countTasks(SwarmView view, ServiceId id, NodeId node) {
     return runnable(view, view.tasksOn(node))
         .map(task -> new TaskCounts(task.serviceId().equals(id) ? 1 : 0, 1))
         .reduce(new TaskCounts(0, 0), TaskCounts::plus);
@@ -226,7 +228,7 @@ public record Rebalancing(
   /** Returns the sums of the squared task counts, which are smallest for an even spread. */
   private static TaskCounts unevenness(SwarmView view, ServiceId id) {
     return view.nodes().keySet().stream()
-        .map(node -> load(view, id, node))
+        .map(node -> countTasks(view, id, node))
         .map(each -> new TaskCounts(each.own * each.own, each.all * each.all))
         .reduce(new TaskCounts(0, 0), TaskCounts::plus);
   }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     none
  */
 public record ScalingPlan(
-    Step.@Nullable Change<LoadRequest> change, @Nullable Exceeded exceededLimit) {
+    LoopStep.@Nullable ServiceChange<LoadRequest> change, @Nullable Exceeded exceededLimit) {
   /** A load within this fraction of the target changes nothing. */
   private static final double TOLERANCE = 0.1;
 
@@ -43,7 +43,7 @@ public record ScalingPlan(
 
   /** Returns the next request; the service's measurement {@code round} rotates the task sample. */
   static LoadRequest loadRequest(
-      SwarmView view, ServiceId id, Autoscaling scaling, long number, long round) {
+      SwarmView view, ServiceId id, Autoscaling scaling, long requestNumber, long round) {
     List<TaskId> running =
         view.tasksOf(id).stream()
             .filter(
@@ -60,7 +60,7 @@ public record ScalingPlan(
             .mapToObj(i -> running.get(Math.floorMod(round * SAMPLE_SIZE + i, running.size())))
             .toList();
     long revision = view.service(id).orElseThrow().value().revision();
-    return new LoadRequest(number, id, revision, running.size(), sample, scaling.query());
+    return new LoadRequest(requestNumber, id, revision, running.size(), sample, scaling.query());
   }
 
   /** Plans from a measured load, which is ignored if the service has changed since the request. */
@@ -70,7 +70,7 @@ public record ScalingPlan(
     if (service == null
         || scaling == null
         || service.revision() != request.revision()
-        || !service.stable().hasSettled()
+        || !service.withoutCanaries().hasNoOpenUpdate()
         || request.running() == 0) {
       return NO_CHANGE;
     }
@@ -134,9 +134,9 @@ public record ScalingPlan(
       SwarmView view, Limits limits, ServiceId id, long desired, String reason) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();
     long current = spec.replicas().orElse(0L);
-    LongFunction<Step.Change<LoadRequest>> change =
+    LongFunction<LoopStep.ServiceChange<LoadRequest>> change =
         replicas ->
-            Step.Change.to(
+            LoopStep.ServiceChange.to(
                 view,
                 id,
                 Automatic.Kind.SCALING,
@@ -162,7 +162,7 @@ public record ScalingPlan(
   }
 
   private static Optional<Exceeded> refusal(
-      SwarmView view, Limits limits, Usage usage, Step.Change<?> change) {
+      SwarmView view, Limits limits, Usage usage, LoopStep.ServiceChange<?> change) {
     String id = change.id().value();
     LimitRules.Claim claim =
         LimitRules.claim(limits, view, EntityKind.SERVICE, id, change.command()).orElseThrow();

@@ -22,7 +22,11 @@ final class VolumeCapacity {
       List<VolumeId> candidates = all.selectedBy(mount);
       if (candidates.stream()
           .noneMatch(
-              each -> all.get(each).orElseThrow().mode().allows(mount.writes(), mount.writes()))) {
+              each ->
+                  all.get(each)
+                      .orElseThrow()
+                      .mode()
+                      .allowsTogether(mount.writes(), mount.writes()))) {
         long needed =
             mounts.stream().filter(other -> other.source().equals(mount.source())).count();
         max =

@@ -4,7 +4,7 @@ import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.Piece;
 import io.skep.audit.history.EventTimes;
 import io.skep.audit.history.LoggedEvents;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.entity.subscription.Subscription;
 import io.skep.journal.EventListener;
 import io.skep.journal.EventLog;
@@ -44,10 +44,10 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
    *
    * @param moment the index of an event in the file, or an RFC 3339 time
    * @param workDir a directory that does not exist, and that the caller deletes afterwards
-   * @throws ForgedException if the file is missing or damaged; the message names the file
+   * @throws VerificationException if the file is missing or damaged; the message names the file
    */
   public static ArchivedLog open(Archive archive, Piece piece, String moment, Path workDir)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     ExportedSwarm swarm =
         ExportedSwarm.of(ExportedSwarm.ExportFile.of(archive, piece), new SecureRandom());
     TemporaryJournal journal = swarm.read(workDir);
@@ -57,10 +57,10 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
             ? Long.parseLong(moment)
             : EventTimes.lastIndexAt(
                 after -> fullLog.read(after, 1).stream().map(LoggedEvents::of).toList(),
-                piece.last(),
+                piece.lastIndex(),
                 Instant.parse(moment));
     return new ArchivedLog(
-        journal, fullLog, Math.clamp(lastVisibleIndex, piece.first() - 1, piece.last()));
+        journal, fullLog, Math.clamp(lastVisibleIndex, piece.firstIndex() - 1, piece.lastIndex()));
   }
 
   @Override

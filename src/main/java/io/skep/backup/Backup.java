@@ -168,7 +168,7 @@ final class Backup implements RestoreSource {
 
   @Override
   public NodeKeys createKeys(Path restored, SecureRandom random) throws IOException {
-    NodeKeys keys = NodeKeys.empty(restored);
+    NodeKeys keys = NodeKeys.createEmpty(restored);
     try {
       keys.installShared(header.keys());
     } catch (IllegalArgumentException e) {

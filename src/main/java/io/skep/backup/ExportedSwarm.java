@@ -7,7 +7,7 @@ import io.skep.audit.proof.EventRecord;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Verified;
 import io.skep.audit.proof.ExportedEvent;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.external.files.Directories;
 import io.skep.journal.AesGcmCipher;
 import io.skep.journal.EmptiedPayload;
@@ -43,19 +43,19 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
 
   /** Passes the file's content to a reader; the message of a failure names the file. */
   interface ExportFile {
-    <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException;
+    <T> T read(Archive.Reader<T> reader) throws IOException, VerificationException;
 
     /** Throws if the content does not match the file's name. */
-    default void verifyName(Verified content) throws ForgedException {}
+    default void verifyName(Verified content) throws VerificationException {}
 
     static ExportFile plain(Path file) {
       return new ExportFile() {
         @Override
-        public <T> T read(Archive.Reader<T> reader) throws IOException, ForgedException {
+        public <T> T read(Archive.Reader<T> reader) throws IOException, VerificationException {
           try (InputStream in = Files.newInputStream(file)) {
             return reader.read(in);
-          } catch (ForgedException e) {
-            throw new ForgedException(file + ": " + e.getMessage());
+          } catch (VerificationException e) {
+            throw new VerificationException(file + ": " + e.getMessage());
           }
         }
       };
@@ -64,12 +64,12 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
     static ExportFile of(Archive archive, Piece piece) {
       return new ExportFile() {
         @Override
-        public <T> T read(Archive.Reader<T> reader) throws ForgedException {
+        public <T> T read(Archive.Reader<T> reader) throws VerificationException {
           return archive.read(piece, reader);
         }
 
         @Override
-        public void verifyName(Verified content) throws ForgedException {
+        public void verifyName(Verified content) throws VerificationException {
           piece.requireMatches(content);
         }
       };
@@ -102,7 +102,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
   public EventSource events(Config config, Path workDir) throws IOException {
     try {
       return read(workDir);
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new StartupException("--export: " + e.getMessage(), e);
     }
   }
@@ -112,7 +112,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
    * the file's start may have been logged after the file's last event; the events that hold that
    * snapshot are then stored beyond the journal's last index.
    */
-  TemporaryJournal read(Path workDir) throws IOException, ForgedException {
+  TemporaryJournal read(Path workDir) throws IOException, VerificationException {
     // Without trusted keys, this proves only that the file is complete and undamaged.
     Verified verified = file.read(in -> ExportVerifier.verify(in, List.of(), null, (_, _) -> {}));
     file.verifyName(verified);
@@ -123,27 +123,27 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
           file.read(in -> copy(in, verified.start().archivedIndex(), last, journal.target()));
       journal.target().add(later);
       return journal;
-    } catch (IOException | ForgedException | RuntimeException e) {
+    } catch (IOException | VerificationException | RuntimeException e) {
       journal.close();
       throw e;
     }
   }
 
   /** Copies the events up to index {@code last} to the journal, and returns the later ones. */
-  private List<CopiedEvent> copy(InputStream in, long after, long last, EventTarget journal)
-      throws IOException, ForgedException {
+  private List<CopiedEvent> copy(InputStream in, long archivedIndex, long last, EventTarget journal)
+      throws IOException, VerificationException {
     List<CopiedEvent> batch = new ArrayList<>();
     List<CopiedEvent> later = new ArrayList<>();
     long[] termCount = {0};
     long[] batchBytes = {0};
-    journal.startAt(new LogStart(after, 0));
+    journal.startAt(new LogStart(archivedIndex, 0));
     ExportedEvent.readAll(
         in,
         next -> {
           CopiedEvent event = toJournalEvent(next, termCount);
           (event.index() > last ? later : batch).add(event);
-          if (event.index() == after + 1) {
-            journal.startAt(new LogStart(after, event.writtenAt()));
+          if (event.index() == archivedIndex + 1) {
+            journal.startAt(new LogStart(archivedIndex, event.writtenAt()));
           }
           batchBytes[0] += event.sealed().length;
           if (batch.size() == BATCH_SIZE || batchBytes[0] > BATCH_BYTES) {
@@ -165,7 +165,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
     byte[] payload = exported.payload();
     boolean opensTerm = event.entity().equals(TermOpened.PERSISTENCE_ID);
     if (payload != null && !opensTerm) {
-      return CopiedEvent.sealed(
+      return CopiedEvent.encrypted(
           event.index(),
           event.term(),
           event.time().toEpochMilli(),
@@ -195,8 +195,8 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
 
   @Override
   public NodeKeys createKeys(Path restored, SecureRandom random) {
-    NodeKeys keys = NodeKeys.empty(restored);
-    keys.createShared(random);
+    NodeKeys keys = NodeKeys.createEmpty(restored);
+    keys.createManagerKeys(random);
     return keys;
   }
 

@@ -19,9 +19,10 @@ import java.util.List;
  * Copies events to a new journal, then reads both and compares every event.
  *
  * @param until the index of the last event to copy
- * @param to the same instance as the source's cipher if the key stays
+ * @param targetCipher the same instance as the source's cipher if the key stays
  */
-public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Progress progress) {
+public record JournalCopy(
+    long until, PayloadCipher sourceCipher, PayloadCipher targetCipher, Progress progress) {
 
   public interface Progress {
     /** Called frequently: {@code events} of {@code total} events were copied, or compared. */
@@ -45,7 +46,7 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
   }
 
   /** The index of the last copied event, and the root of the Merkle tree over all events. */
-  public record Copied(long events, Hash root) {}
+  public record Copied(long lastIndex, Hash root) {}
 
   /**
    * Copies the events that the target does not have yet, then compares all events. The caller must
@@ -58,9 +59,11 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
     for (long lastIndex = target.lastCopiedIndex(); lastIndex < until; ) {
       var events = nextBatch(source, lastIndex);
       target.add(
-          from.equals(to)
+          sourceCipher.equals(targetCipher)
               ? events
-              : events.stream().map(event -> event.resealed(from, to)).toList());
+              : events.stream()
+                  .map(event -> event.reencrypted(sourceCipher, targetCipher))
+                  .toList());
       lastIndex = events.getLast().index();
       progress.report(Step.COPIED, lastIndex, until);
     }
@@ -81,9 +84,9 @@ public record JournalCopy(long until, PayloadCipher from, PayloadCipher to, Prog
           if (copies.isEmpty()) {
             throw new CopyFailedException("event " + event.index() + " is missing in the copy");
           }
-          var leaf = leaf(copies.get(position++), to);
+          var leaf = leaf(copies.get(position++), targetCipher);
           tree.append(leaf);
-          if (!leaf.equals(leaf(event, from))) {
+          if (!leaf.equals(leaf(event, sourceCipher))) {
             throw new CopyFailedException("event " + event.index() + " differs in the copy");
           }
           lastIndex = event.index();

@@ -65,9 +65,9 @@ public final class JournalMove {
       JournalMove move = new JournalMove(swarm, JournalLocation.withCassandra(config), progress);
       move.requireCurrentJournal(from);
       move.requireOnlyManager();
-      Directories.delete(JournalLocation.workDir(locked.swarm()));
+      Directories.delete(JournalLocation.workDir(locked.swarmDir()));
       Copied copied = to == JournalKind.CASSANDRA ? move.toCassandra() : move.toRaft();
-      Directories.delete(JournalLocation.workDir(locked.swarm()));
+      Directories.delete(JournalLocation.workDir(locked.swarmDir()));
       return copied;
     }
   }
@@ -82,7 +82,7 @@ public final class JournalMove {
   /** Requires a single manager, because others would keep the old journal and split the swarm. */
   private void requireOnlyManager() throws IOException {
     int managers =
-        GroupStorage.memberCount(raftGroupDir(JournalLocation.journalDir(swarm.folder())));
+        GroupStorage.memberCount(raftGroupDir(JournalLocation.journalDir(swarm.swarmDir())));
     if (managers > 1) {
       throw new StartupException(
           "the swarm has "
@@ -98,7 +98,7 @@ public final class JournalMove {
   }
 
   private Copied toCassandra() throws IOException {
-    Path journal = JournalLocation.journalDir(swarm.folder());
+    Path journal = JournalLocation.journalDir(swarm.swarmDir());
     Copied copied;
     try (EventSource source = swarm.events(cassandra, tempPath("source"));
         EventTarget target = CassandraKeyspace.target(cassandra, swarm.cipher())) {
@@ -106,9 +106,9 @@ public final class JournalMove {
     }
     // This step switches the swarm to Cassandra. An interruption after it is harmless, because the
     // old Raft journal can still serve for leader election.
-    JournalLocation.record(swarm.folder(), JournalLocation.configured(cassandra));
+    JournalLocation.record(swarm.swarmDir(), JournalLocation.configured(cassandra));
     Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY)); // spare disk space
-    Directories.move(journal, journal.resolveSibling("journal.until-" + copied.events()));
+    Directories.move(journal, journal.resolveSibling("journal.until-" + copied.lastIndex()));
     return copied;
   }
 
@@ -127,13 +127,13 @@ public final class JournalMove {
 
   private Copied toRaft() throws IOException {
     requireNoLostEvents();
-    Path journal = JournalLocation.journalDir(swarm.folder());
+    Path journal = JournalLocation.journalDir(swarm.swarmDir());
     Path newJournal = tempPath("target");
     Copied copied;
     try (EventSource source = swarm.events(cassandra, tempPath("source"));
         EventTarget target =
             RaftEventTarget.create(
-                newJournal, swarm.state().nodeId().value(), swarm.state().raft())) {
+                newJournal, swarm.state().nodeId().value(), swarm.state().raftAddress())) {
       copied = copy(source, target);
     }
     // The swarm uses Cassandra until the last step below. An interruption before it is harmless,
@@ -142,7 +142,7 @@ public final class JournalMove {
       Directories.move(journal, tempPath("elections"));
     }
     Directories.move(newJournal, journal);
-    JournalLocation.record(swarm.folder(), JournalLocation.RAFT);
+    JournalLocation.record(swarm.swarmDir(), JournalLocation.RAFT);
     return copied;
   }
 
@@ -155,6 +155,6 @@ public final class JournalMove {
   }
 
   private Path tempPath(String name) throws IOException {
-    return Files.createDirectories(JournalLocation.workDir(swarm.folder())).resolve(name);
+    return Files.createDirectories(JournalLocation.workDir(swarm.swarmDir())).resolve(name);
   }
 }

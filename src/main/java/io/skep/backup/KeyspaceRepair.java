@@ -61,7 +61,7 @@ public final class KeyspaceRepair implements AutoCloseable {
     }
     JournalLocation.requireSame(swarm.journalLocation(), JournalLocation.withCassandra(config));
     return CassandraKeyspace.repair(
-        config, swarm.cipher(), JournalLocation.journalDir(swarm.folder()));
+        config, swarm.cipher(), JournalLocation.journalDir(swarm.swarmDir()));
   }
 
   /** Finds missing events, and changes nothing. */
@@ -70,13 +70,15 @@ public final class KeyspaceRepair implements AutoCloseable {
   }
 
   /** Restores missing events from this manager's copy and other tables; returns their count. */
-  public long refill() throws IOException {
+  public long restoreMissing() throws IOException {
     return keyspace.refill(null);
   }
 
-  /** Like {@link #refill()}, but also uses a backup file. Throws unless it is of this swarm. */
-  public long refill(Path file, String keys) throws IOException {
-    Backup backup = new Backup(file, keys);
+  /**
+   * Like {@link #restoreMissing()}, but also uses a backup file. Throws unless it is of this swarm.
+   */
+  public long restoreMissing(Path file, String backupKeys) throws IOException {
+    Backup backup = new Backup(file, backupKeys);
     // Only a backup of this swarm can decrypt (open) what its key has encrypted (sealed).
     byte[] probe = swarm.cipher().seal(new byte[1], file.toString());
     try {
@@ -87,7 +89,7 @@ public final class KeyspaceRepair implements AutoCloseable {
               + " is a backup of another swarm, or from before this one was restored (expected: one of this swarm)",
           e);
     }
-    Path workDir = Files.createTempDirectory(swarm.folder(), "journal.repair");
+    Path workDir = Files.createTempDirectory(swarm.swarmDir(), "journal.repair");
     try (EventSource events = backup.events(config, workDir.resolve("backup"))) {
       return keyspace.refill(events);
     } finally {
@@ -123,7 +125,7 @@ public final class KeyspaceRepair implements AutoCloseable {
                     new Meta(now, user, Cause.command(ids.next(), description)));
               })
           .ifPresent(movedAside::add);
-      Path tree = swarm.folder().resolve("tree");
+      Path tree = swarm.swarmDir().resolve("tree");
       if (Files.exists(tree)) {
         movedAside.add(Files.move(tree, tree.resolveSibling("tree.lost-" + now.toEpochMilli())));
       }
@@ -163,7 +165,7 @@ public final class KeyspaceRepair implements AutoCloseable {
     PastSwarm past = PastSwarm.at(log.lastIndex(), log, swarm.cipher());
     OfflineCommands commands =
         new OfflineCommands(
-            past.last(), past.sequenceNumbers(), swarm.cipher(), past.withClockOffset(meta));
+            past.lastEvent(), past.sequenceNumbers(), swarm.cipher(), past.withClockOffset(meta));
     commands.execute(
         EntityKind.SWARM.persistenceId("swarm"),
         new ClusterDecider(),

@@ -20,10 +20,14 @@ import java.util.List;
 
 /** Writes backups on a running manager. */
 public record LiveBackup(
-    StoredSwarm stored, Config config, LiveView live, SwarmJournal journal, OutputStore output) {
+    StoredSwarm storedSwarm,
+    Config config,
+    LiveView liveView,
+    SwarmJournal journal,
+    OutputStore taskOutput) {
 
   /** A finished backup. Its file is already deleted; the caller must close the stream. */
-  public record Result(long last, InputStream bytes) {}
+  public record Result(long lastIndex, InputStream bytes) {}
 
   /**
    * Writes a backup; only one may be written at a time.
@@ -34,11 +38,11 @@ public record LiveBackup(
   public Result write(List<RecipientStanzaWriter> recipients, Runnable abortCheck)
       throws IOException {
     // Read the keys first: later, the key of a secret that the events still list may be destroyed.
-    NodeKeys.Shared keys = stored.keys().shared(JournalLocation.RAFT);
-    SwarmView view = live.current();
+    NodeKeys.Shared keys = storedSwarm.keys().exportShared(JournalLocation.RAFT);
+    SwarmView view = liveView.current();
     long last = journal.log().lastIndex();
-    Path workDir = Files.createDirectories(JournalLocation.workDir(stored.folder()));
-    try (EventSource events = stored.events(config, workDir.resolve("source"))) {
+    Path workDir = Files.createDirectories(JournalLocation.workDir(storedSwarm.swarmDir()));
+    try (EventSource events = storedSwarm.events(config, workDir.resolve("source"))) {
       LogStart start = events.start();
       if (start.index() > view.horizon().archived()) { // the last archived event
         throw new IOException("history has moved to the archive meanwhile");
@@ -48,11 +52,15 @@ public record LiveBackup(
           file,
           recipients,
           new Backup.Header(
-              view.format(), last, keys, output.export(), start.index() == 0 ? null : start),
+              view.storageFormat(),
+              last,
+              keys,
+              taskOutput.export(),
+              start.index() == 0 ? null : start),
           events,
           abortCheck);
       // The horizon is the event before which history has been archived or pruned.
-      Horizon horizon = live.current().horizon();
+      Horizon horizon = liveView.current().horizon();
       if (horizon.index() != view.horizon().index() && !horizon.isOfArchive()) {
         throw new IOException("the retention has removed history meanwhile");
       }

@@ -57,7 +57,7 @@ final class OfflineCommands {
   private void add(String persistenceId, Recorded<?> recorded) {
     long number = sequenceNumbers.merge(persistenceId, 1L, Long::sum);
     events.add(
-        CopiedEvent.sealed(
+        CopiedEvent.encrypted(
             last.index() + events.size() + 1,
             last.term(),
             meta.time().toEpochMilli(),

@@ -32,14 +32,14 @@ import java.util.Optional;
 /**
  * The state of a swarm as of a past event, rebuilt by replaying its log.
  *
- * @param last the last event that was replayed
+ * @param lastEvent the last event that was replayed
  * @param sequenceNumbers the last sequence number of each entity that still exists
  * @param snapshotEvents the events that hold the snapshot of the state at the end of the archive,
  *     if they were logged after the last replayed event and so must be written again; otherwise
  *     empty
  */
 record PastSwarm(
-    CopiedEvent last,
+    CopiedEvent lastEvent,
     SwarmView view,
     Map<String, Long> sequenceNumbers,
     List<HistoryEvent> snapshotEvents) {
@@ -83,14 +83,14 @@ record PastSwarm(
           "--at: event %d is in the archive (expected: %d or later, or a piece of the archive in --export)"
               .formatted(index, archived + 1));
     }
-    Optional<ArchiveRecord> record =
+    Optional<ArchiveRecord> snapshot =
         archived == 0
             ? Optional.empty()
             : Optional.of(
                 ArchiveRecord.findIn(
                     eventsOf(ArchiveRecord.persistenceId(archived), Long.MAX_VALUE, events, cipher),
                     archived));
-    SwarmView view = record.map(it -> it.state().view()).orElseGet(SwarmView::empty);
+    SwarmView view = snapshot.map(it -> it.state().view()).orElseGet(SwarmView::empty);
     HistoryReader reader =
         new HistoryReader(entity -> retentionEvents(entity, index, events, cipher));
     Map<String, Long> sequenceNumbers = new HashMap<>();
@@ -116,7 +116,7 @@ record PastSwarm(
       throw new StartupException("--at: there was no swarm at event " + index);
     }
     List<HistoryEvent> snapshotEvents =
-        record
+        snapshot
             .filter(it -> it.events().getLast().index() > index)
             .map(ArchiveRecord::payloads)
             .orElse(List.of());
@@ -126,7 +126,7 @@ record PastSwarm(
   Cluster cluster() {
     Versioned<Cluster> cluster = view.cluster();
     if (cluster == null) {
-      throw new IllegalStateException("there was no swarm at event " + last.index());
+      throw new IllegalStateException("there was no swarm at event " + lastEvent.index());
     }
     return cluster.value();
   }

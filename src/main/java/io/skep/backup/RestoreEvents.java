@@ -70,7 +70,7 @@ final class RestoreEvents {
     this.past = past;
     this.commands = commands;
     this.takeOver = takeOver;
-    Branch branch = new Branch(new IdSource(random).next(), past.last().index(), !takeOver);
+    Branch branch = new Branch(new IdSource(random).next(), past.lastEvent().index(), !takeOver);
     this.cluster =
         Objects.requireNonNull(
             commands.execute(SWARM, decider, past.cluster(), new StartBranch(branch)));
@@ -110,7 +110,7 @@ final class RestoreEvents {
   }
 
   /** Marks the moves (of volume data between nodes) that were in progress as failed. */
-  void failMoves() {
+  void failVolumeMoves() {
     new TreeMap<>(past.view().shared().moves().underWay())
         .forEach(
             (id, move) ->
@@ -118,7 +118,7 @@ final class RestoreEvents {
                     EntityKind.MOVE.persistenceId(id.value()),
                     new MoveDecider(id.value()),
                     move.value(),
-                    new MoveCommand.ForgetMove()));
+                    new MoveCommand.FailAfterRestore()));
   }
 
   /**
@@ -141,7 +141,7 @@ final class RestoreEvents {
           persistenceId,
           volumeDecider,
           volume,
-          new VolumeCommand.DoubtVolume(Volumes.possiblyAttachedHosts(past.view(), volume)));
+          new VolumeCommand.DetachFromSuspects(Volumes.possiblyAttachedHosts(past.view(), volume)));
     }
   }
 
@@ -153,10 +153,10 @@ final class RestoreEvents {
     RootRotation root =
         new RootRotation(
             ca.tlsInfo(),
-            cipher.seal(ca.key()),
+            cipher.encrypt(ca.key()),
             ca.certificate(),
-            cipher.seal(JoinToken.create(ca.certificate(), random)),
-            cipher.seal(JoinToken.create(ca.certificate(), random)));
+            cipher.encrypt(JoinToken.create(ca.certificate(), random)),
+            cipher.encrypt(JoinToken.create(ca.certificate(), random)));
     Cluster rotating =
         commands.execute(
             SWARM,
@@ -167,8 +167,8 @@ final class RestoreEvents {
                 cluster.revision(),
                 null,
                 null,
-                hasOldKeys ? null : cipher.seal(UnlockKey.create(random).text()),
-                new RootChange.GoOver(root)));
+                hasOldKeys ? null : cipher.encrypt(UnlockKey.create(random).text()),
+                new RootChange.Rotate(root)));
     commands.execute(
         SWARM,
         decider,
@@ -194,14 +194,14 @@ final class RestoreEvents {
             new NodeSpec(null, Map.of(), NodeRole.MANAGER.toString(), drain ? "drain" : "active"),
             null,
             new NodeStatus(NodeState.UNKNOWN, null, state.advertiseAddress()),
-            new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
+            new ManagerStatus(true, Reachability.REACHABLE, state.controlAddress())));
   }
 
   private void markDownAndDemote(NodeId id, Node node) {
     String persistenceId = EntityKind.NODE.persistenceId(id.value());
     NodeDecider nodeDecider = new NodeDecider(id.value());
     NodeStatus down =
-        new NodeStatus(NodeState.DOWN, NodeStatus.LEFT_BY_RESTORE, node.status().address());
+        new NodeStatus(NodeState.DOWN, NodeStatus.OMITTED_BY_RESTORE, node.status().address());
     Node updated = commands.execute(persistenceId, nodeDecider, node, new SetNodeStatus(down));
     if (NodeRole.MANAGER.is(node.spec().role())) {
       updated = commands.execute(persistenceId, nodeDecider, updated, new SetManagerStatus(null));

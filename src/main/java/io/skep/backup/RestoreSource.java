@@ -15,7 +15,7 @@ interface RestoreSource {
   PayloadCipher cipher();
 
   /** Opens the old swarm's events; {@code workDir}, for temporary files, must not exist yet. */
-  EventSource events(Config config, Path workDir) throws IOException;
+  EventSource events(Config rootConfig, Path workDir) throws IOException;
 
   NodeKeys createKeys(Path restoredDir, SecureRandom random) throws IOException;
 

@@ -20,31 +20,31 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** The swarm state, keys and events in a manager's data directory, read without its daemon. */
-public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implements RestoreSource {
+public record StoredSwarm(Path swarmDir, SwarmState state, NodeKeys keys) implements RestoreSource {
 
   /**
    * Reads a manager's files, and asks for the unlock key if the swarm is locked. Throws {@link
    * StartupException} if the directory belongs to no manager, or the key is wrong.
    */
   static StoredSwarm open(Path dataDir, Supplier<String> unlockKey) {
-    Path folder = dataDir.resolve("swarm");
+    Path swarmDir = dataDir.resolve("swarm");
     SwarmState state =
-        SwarmState.read(folder)
+        SwarmState.read(swarmDir)
             .filter(SwarmState::isManager)
             .orElseThrow(
                 () ->
                     new StartupException(
                         "data directory " + dataDir + " is not that of a manager in a swarm"));
-    return new StoredSwarm(folder, state, keys(folder, unlockKey));
+    return new StoredSwarm(swarmDir, state, keys(swarmDir, unlockKey));
   }
 
-  private static NodeKeys keys(Path folder, Supplier<String> unlockKey) {
-    if (!NodeKeys.isLocked(folder)) {
-      return NodeKeys.open(folder);
+  private static NodeKeys keys(Path swarmDir, Supplier<String> unlockKey) {
+    if (!NodeKeys.isLocked(swarmDir)) {
+      return NodeKeys.open(swarmDir);
     }
     try {
       return NodeKeys.unlock(
-          folder,
+          swarmDir,
           UnlockKey.parse(unlockKey.get().strip())
               .orElseThrow(() -> new PkiException("invalid key string")));
     } catch (PkiException wrong) {
@@ -55,21 +55,21 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
   /** Returns where the events are stored: the built-in Raft journal or a Cassandra keyspace. */
   String journalLocation() {
     try {
-      return JournalLocation.recorded(folder);
+      return JournalLocation.recorded(swarmDir);
     } catch (IOException e) {
-      throw new StartupException(folder + ": " + e, e);
+      throw new StartupException(swarmDir + ": " + e, e);
     }
   }
 
   @Override
   public PayloadCipher cipher() {
-    return new AesGcmCipher(keys.journal().bytes());
+    return new AesGcmCipher(keys.journalKey().bytes());
   }
 
   @Override
   public EventSource events(Config config, Path workDir) throws IOException {
     if (!JournalLocation.isCassandra(journalLocation())) {
-      return RaftEventSource.open(JournalLocation.journalDir(folder), workDir);
+      return RaftEventSource.open(JournalLocation.journalDir(swarmDir), workDir);
     }
     JournalLocation.requireSame(journalLocation(), JournalLocation.withCassandra(config));
     return CassandraKeyspace.source(config, cipher());
@@ -82,7 +82,7 @@ public record StoredSwarm(Path folder, SwarmState state, NodeKeys keys) implemen
 
   @Override
   public List<String> failedTaskOutput() throws IOException {
-    return new OutputFiles(folder, keys.vault()).export();
+    return new OutputFiles(swarmDir, keys.vaultCipher()).export();
   }
 
   @Override

@@ -101,18 +101,19 @@ public final class SwarmRestore {
    * The result of a restore.
    *
    * @param time when the last restored event was written
-   * @param leftOut how many later events the source has
-   * @param lost those whose keys are missing: they were removed since, or the source is an export
+   * @param omittedEvents how many later events the source has
+   * @param emptySecretsAndConfigs those whose keys are missing: they were removed since, or the
+   *     source is an export
    * @param stoppedWebhooks the names of the webhook subscriptions that were stopped
    * @param suspendedVolumes the names of the cluster volumes whose driver calls are blocked
    * @param clientCaLost whether access control is on, and the key of its CA is missing
    */
   public record Restored(
-      long event,
+      long lastEventIndex,
       Instant time,
-      long leftOut,
-      int services,
-      List<String> lost,
+      long omittedEvents,
+      int serviceCount,
+      List<String> emptySecretsAndConfigs,
       List<String> stoppedWebhooks,
       List<String> suspendedVolumes,
       boolean clientCaLost) {}
@@ -139,18 +140,18 @@ public final class SwarmRestore {
           case BACKUP -> new Backup(request.from(), unlockKey.get());
         };
     try (DataDirectory data = DataDirectory.lock(request.to())) {
-      if (SwarmState.existsIn(data.swarm())) {
+      if (SwarmState.existsIn(data.swarmDir())) {
         throw new StartupException(
             "--to: " + request.to() + " has a swarm (expected: a new directory)");
       }
       data.dropUnfinishedSwarm(); // left by an interrupted attempt
       try {
-        return restore(source, request, config, meta, progress, data.swarm());
+        return restore(source, request, config, meta, progress, data.swarmDir());
       } finally {
         Directories.delete(
-            SwarmState.existsIn(data.swarm())
-                ? JournalLocation.workDir(data.swarm())
-                : data.swarm());
+            SwarmState.existsIn(data.swarmDir())
+                ? JournalLocation.workDir(data.swarmDir())
+                : data.swarmDir());
       }
     }
   }
@@ -184,19 +185,19 @@ public final class SwarmRestore {
       keys.destroyPayloads(encryptedObjectIds());
     }
     RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
-    FirstNode.certify(past.cluster().spec(), state, keys, ca, meta, random);
-    PayloadCipher cipher = new AesGcmCipher(keys.journal().bytes());
+    FirstNode.issueCertificate(past.cluster().spec(), state, keys, ca, meta, random);
+    PayloadCipher cipher = new AesGcmCipher(keys.journalKey().bytes());
     OfflineCommands commands =
         new OfflineCommands(
-            past.last(), past.sequenceNumbers(), cipher, past.withClockOffset(meta));
+            past.lastEvent(), past.sequenceNumbers(), cipher, past.withClockOffset(meta));
     RestoreEvents restoreEvents = new RestoreEvents(past, commands, request.takeOver());
     List<String> stopped = List.of();
     if (!request.takeOver()) {
-      restoreEvents.replaceCa(keys.vault(), ca, source.hasOldKeys());
+      restoreEvents.replaceCa(keys.vaultCipher(), ca, source.hasOldKeys());
       stopped = restoreEvents.stopWebhooks();
     }
     restoreEvents.cancelDeployments();
-    restoreEvents.failMoves();
+    restoreEvents.failVolumeMoves();
     restoreEvents.suspendVolumes();
     restoreEvents.replaceNodes(state, request.drain());
     past.snapshotEvents() // the state at the archive's end, if it was logged after the moment
@@ -209,14 +210,17 @@ public final class SwarmRestore {
                     event));
     try (EventTarget target =
         RaftEventTarget.create(
-            JournalLocation.journalDir(folder), state.nodeId().value(), state.raft())) {
-      new JournalCopy(past.last().index(), source.cipher(), cipher, progress).run(events, target);
+            JournalLocation.journalDir(folder), state.nodeId().value(), state.raftAddress())) {
+      new JournalCopy(past.lastEvent().index(), source.cipher(), cipher, progress)
+          .run(events, target);
       target.add(commands.events());
       target.complete();
     }
-    new OutputFiles(folder, keys.vault())
+    new OutputFiles(folder, keys.vaultCipher())
         .restore(
-            source.failedTaskOutput(), past.view(), Instant.ofEpochMilli(past.last().writtenAt()));
+            source.failedTaskOutput(),
+            past.view(),
+            Instant.ofEpochMilli(past.lastEvent().writtenAt()));
     List<String> lost = findLostPayloads(keys);
     if (source.hasOldKeys()) {
       keys.lock(past.cluster().unlockKey()); // keeps the autolock setting
@@ -228,9 +232,9 @@ public final class SwarmRestore {
     writeAddressSources(folder, request);
     state.write(folder); // last, because this file marks the directory as a complete swarm
     return new Restored(
-        past.last().index(),
-        Instant.ofEpochMilli(past.last().writtenAt()),
-        events.lastIndex() - past.last().index(),
+        past.lastEvent().index(),
+        Instant.ofEpochMilli(past.lastEvent().writtenAt()),
+        events.lastIndex() - past.lastEvent().index(),
         past.view().services().size(),
         lost,
         stopped,
@@ -265,11 +269,11 @@ public final class SwarmRestore {
 
   private SwarmState newManagerState(Request request) throws IOException {
     try {
-      AdvertiseAddress.HostPort listen = AdvertiseAddress.listen(request.listen());
-      return FirstNode.state(
+      AdvertiseAddress.HostPort listen = AdvertiseAddress.parseListen(request.listen());
+      return FirstNode.initialState(
           past.cluster().id(),
           listen,
-          AdvertiseAddress.advertise(request.advertise(), null, listen),
+          AdvertiseAddress.choose(request.advertise(), null, listen),
           null);
     } catch (AdvertiseAddress.InvalidAddressException e) {
       String why = String.valueOf(e.getMessage());
@@ -280,13 +284,13 @@ public final class SwarmRestore {
 
   private static void writeAddressSources(Path folder, Request request) throws IOException {
     try {
-      AddressSource listen = AdvertiseAddress.source(request.listen());
+      AddressSource listen = AdvertiseAddress.sourceOf(request.listen());
       boolean listensEverywhere =
-          AdvertiseAddress.isWildcard(AdvertiseAddress.listen(request.listen()).host());
+          AdvertiseAddress.isWildcard(AdvertiseAddress.parseListen(request.listen()).host());
       AddressSource advertised =
           request.advertise() == null && !listensEverywhere
               ? listen
-              : AdvertiseAddress.source(request.advertise());
+              : AdvertiseAddress.sourceOf(request.advertise());
       new OwnAddress(folder)
           .recordSources(Map.of(AddressUse.ADVERTISED, advertised, AddressUse.LISTEN, listen));
     } catch (AdvertiseAddress.InvalidAddressException e) {
@@ -302,7 +306,9 @@ public final class SwarmRestore {
               + " with an external CA");
     }
     return RootCa.of(
-        String.valueOf(past.cluster().tlsInfo().trustRoot()), keys.vault().open(key), meta.time());
+        String.valueOf(past.cluster().tlsInfo().trustRoot()),
+        keys.vaultCipher().decrypt(key),
+        meta.time());
   }
 
   /** Returns the persistence IDs of the objects that are encrypted with keys of their own. */
@@ -322,7 +328,7 @@ public final class SwarmRestore {
   /** Returns the names of the secrets and configs whose keys are destroyed. */
   private List<String> findLostPayloads(NodeKeys keys) throws IOException {
     List<String> lost = new ArrayList<>();
-    try (SwarmSecretBox box = keys.secretBox()) {
+    try (SwarmSecretBox box = keys.payloadCipher()) {
       past.view()
           .shared()
           .secrets()

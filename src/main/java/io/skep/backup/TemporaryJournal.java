@@ -11,8 +11,9 @@ import java.util.List;
 /** A temporary Raft journal with the events of a backup or export, up to {@code lastIndex}. */
 record TemporaryJournal(RaftEventTarget target, long lastIndex) implements EventSource {
   /** Creates the journal in a directory that must not exist, and that the caller deletes. */
-  static TemporaryJournal create(Path workDir, long last) throws IOException {
-    return new TemporaryJournal(RaftEventTarget.create(workDir, "reader", "127.0.0.1:1"), last);
+  static TemporaryJournal create(Path workDir, long lastIndex) throws IOException {
+    return new TemporaryJournal(
+        RaftEventTarget.create(workDir, "reader", "127.0.0.1:1"), lastIndex);
   }
 
   @Override

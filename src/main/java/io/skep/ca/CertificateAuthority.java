@@ -135,7 +135,7 @@ public final class CertificateAuthority {
   private static PublicKey verifiedPublicKey(String requestPem) {
     try {
       JcaPKCS10CertificationRequest request =
-          new JcaPKCS10CertificationRequest(Pem.request(requestPem));
+          new JcaPKCS10CertificationRequest(Pem.certificateRequest(requestPem));
       PublicKey requestedKey = request.getPublicKey();
       if (!(requestedKey instanceof ECPublicKey ec)
           || ec.getParams().getOrder().bitLength() < MIN_KEY_BITS) {

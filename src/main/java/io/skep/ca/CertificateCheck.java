@@ -75,7 +75,7 @@ final class CertificateCheck {
 
   private static PublicKey key(String requestPem) {
     try {
-      return new JcaPKCS10CertificationRequest(Pem.request(requestPem)).getPublicKey();
+      return new JcaPKCS10CertificationRequest(Pem.certificateRequest(requestPem)).getPublicKey();
     } catch (GeneralSecurityException e) {
       throw new PkiException("certificate request: " + e.getMessage(), e);
     }

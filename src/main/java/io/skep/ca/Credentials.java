@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Open connections stay open.
  */
 public final class Credentials {
-  public static final String PROTOCOL = "TLSv1.3";
+  public static final String TLS_VERSION = "TLSv1.3";
 
   /**
    * A session timeout longer than the maximum lifetime of a session ticket, so that the JDK sends
@@ -45,16 +45,16 @@ public final class Credentials {
 
   private final Set<NodeId> blockedNodes = ConcurrentHashMap.newKeySet();
 
-  private volatile States states;
+  private volatile CredentialVersions states;
   private volatile Roster roster = Roster.UNKNOWN;
 
   /** The current state and the one before it, which handshakes in progress may still use. */
-  private record States(
+  private record CredentialVersions(
       CredentialState current, @Nullable CredentialState previous, long revision) {}
 
   private Credentials(KeyStoreFile keyStore, CredentialState credentialState) {
     this.keyStore = keyStore;
-    this.states = new States(credentialState, null, 0);
+    this.states = new CredentialVersions(credentialState, null, 0);
   }
 
   /** Throws {@link PkiException} if the key store is locked, or has no matching key pair. */
@@ -83,7 +83,7 @@ public final class Credentials {
    * {@link PkiException} and changes nothing if they are inconsistent or belong to another node.
    */
   public synchronized void replace(NodeCertificate next) {
-    States before = states;
+    CredentialVersions before = states;
     CredentialState credentialState = new CredentialState(next, before.revision() + 1);
     Identity oldIdentity = before.current().identity();
     Identity newIdentity = credentialState.identity();
@@ -93,7 +93,7 @@ public final class Credentials {
           "certificate of node " + newIdentity.node() + " (expected: " + oldIdentity.node() + ")");
     }
     store(next);
-    states = new States(credentialState, before.current(), before.revision() + 1);
+    states = new CredentialVersions(credentialState, before.current(), before.revision() + 1);
     listeners.forEach(Runnable::run);
   }
 
@@ -119,7 +119,7 @@ public final class Credentials {
    * node IDs are never reused.
    */
   public synchronized void updateRoster(Roster received) {
-    block(received.removed());
+    blockNodes(received.removed());
     roster = received.index() < roster.index() ? roster : received;
   }
 
@@ -127,7 +127,7 @@ public final class Credentials {
     return roster;
   }
 
-  public void block(Collection<NodeId> nodes) {
+  public void blockNodes(Collection<NodeId> nodes) {
     blockedNodes.addAll(nodes);
   }
 
@@ -174,11 +174,11 @@ public final class Credentials {
 
   /** At each handshake, accepts only nodes of this swarm that are allowed and not removed. */
   public X509ExtendedTrustManager trustManager(Predicate<Identity> allowed) {
-    return new LiveTrustManager(this::currentState, unlessBlocked(allowed));
+    return new LiveTrustManager(this::currentState, unlessRemoved(allowed));
   }
 
   /** Narrows a predicate to the nodes that have not been removed. */
-  public Predicate<Identity> unlessBlocked(Predicate<Identity> allowed) {
+  public Predicate<Identity> unlessRemoved(Predicate<Identity> allowed) {
     return peer -> !blockedNodes.contains(peer.node()) && allowed.test(peer);
   }
 
@@ -192,12 +192,12 @@ public final class Credentials {
    * longer allowed. The context creates engines only, no sockets.
    */
   public SSLContext revocableContext(Predicate<Identity> allowed) {
-    return new RevocableSslContext(context(allowed), unlessBlocked(allowed));
+    return new RevocableSslContext(context(allowed), unlessRemoved(allowed));
   }
 
   static SSLContext context(@Nullable KeyManager keys, TrustManager trust) {
     try {
-      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      SSLContext context = SSLContext.getInstance(TLS_VERSION);
       context.init(
           keys == null ? null : new KeyManager[] {keys},
           new TrustManager[] {trust},
@@ -206,7 +206,7 @@ public final class Credentials {
       context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(PROTOCOL + " is not available in this JDK", e);
+      throw new IllegalStateException(TLS_VERSION + " is not available in this JDK", e);
     }
   }
 
@@ -214,7 +214,7 @@ public final class Credentials {
   public static SSLEngine serverEngine(SSLContext context) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
-    engine.setEnabledProtocols(new String[] {PROTOCOL});
+    engine.setEnabledProtocols(new String[] {TLS_VERSION});
     engine.setWantClientAuth(true);
     return engine;
   }
@@ -222,7 +222,7 @@ public final class Credentials {
   public static SSLEngine clientEngine(SSLContext context) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(true);
-    engine.setEnabledProtocols(new String[] {PROTOCOL});
+    engine.setEnabledProtocols(new String[] {TLS_VERSION});
     return engine;
   }
 
@@ -231,7 +231,7 @@ public final class Credentials {
   }
 
   private @Nullable CredentialState byAlias(String alias) {
-    States snapshot = states;
+    CredentialVersions snapshot = states;
     if (snapshot.current().alias().equals(alias)) {
       return snapshot.current();
     }

@@ -57,9 +57,10 @@ public final class JoinToken {
    * Returns the role whose token equals the presented one; empty if neither does. Always compares
    * with both tokens, in constant time, so that the duration reveals nothing.
    */
-  public static Optional<NodeRole> role(String presented, String worker, String manager) {
-    boolean isWorker = constantTimeEquals(presented, worker);
-    boolean isManager = constantTimeEquals(presented, manager);
+  public static Optional<NodeRole> roleOf(
+      String presented, String workerToken, String managerToken) {
+    boolean isWorker = constantTimeEquals(presented, workerToken);
+    boolean isManager = constantTimeEquals(presented, managerToken);
     if (isManager) {
       return Optional.of(NodeRole.MANAGER);
     }

@@ -84,7 +84,7 @@ public final class KeyStoreFile {
       return open(folder);
     }
     try {
-      byte[] plain = key.cipher().open(sealed).getBytes(StandardCharsets.UTF_8);
+      byte[] plain = key.cipher().decrypt(sealed).getBytes(StandardCharsets.UTF_8);
       return new KeyStoreFile(file, MAPPER.readValue(plain, new TypeReference<>() {}), key);
     } catch (IllegalStateException wrongKey) {
       throw new PkiException("swarm could not be unlocked: invalid key provided", wrongKey);
@@ -137,7 +137,7 @@ public final class KeyStoreFile {
       Form form =
           key == null
               ? new Form(newEntries, null)
-              : new Form(null, key.cipher().seal(MAPPER.writeValueAsString(newEntries)));
+              : new Form(null, key.cipher().encrypt(MAPPER.writeValueAsString(newEntries)));
       Files.createDirectories(Directories.parent(file));
       AtomicFile.replace(file, MAPPER.writeValueAsBytes(form), AtomicFile.PRIVATE);
     } catch (IOException e) {

@@ -60,7 +60,7 @@ public final class PayloadKeys {
     }
     wipeOld(file);
     Sealed sealed = new Sealed(Files.readString(file, StandardCharsets.US_ASCII));
-    byte[] bytes = Base64.getDecoder().decode(secretCipher.open(sealed));
+    byte[] bytes = Base64.getDecoder().decode(secretCipher.decrypt(sealed));
     return new PayloadKeys(file, secretCipher, random, KeyTree.of(bytes));
   }
 
@@ -153,7 +153,7 @@ public final class PayloadKeys {
   private void save() throws IOException {
     Files.createDirectories(Directories.parent(file));
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
-      secretCipher.seal(tree.toBase64(), next.out());
+      secretCipher.encrypt(tree.toBase64(), next.out());
       wipeOld(file);
       if (Files.exists(file)) {
         Files.createLink(oldVersionPath(file), file);

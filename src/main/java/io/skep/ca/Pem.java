@@ -70,7 +70,7 @@ public final class Pem {
     return new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
   }
 
-  static PKCS10CertificationRequest request(String text) {
+  static PKCS10CertificationRequest certificateRequest(String text) {
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       if (parser.readObject() instanceof PKCS10CertificationRequest request) {
         return request;

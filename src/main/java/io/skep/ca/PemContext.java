@@ -1,6 +1,6 @@
 package io.skep.ca;
 
-import io.skep.external.http.HostTrust;
+import io.skep.external.http.HostTrustManager;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -42,9 +42,9 @@ public final class PemContext {
 
   private static SSLContext of(String chain, String key, TrustManagerSupplier trust) {
     try {
-      KeyStore own = HostTrust.trustStore(List.of());
+      KeyStore keyStore = HostTrustManager.trustStore(List.of());
       if (!chain.isEmpty()) {
-        own.setKeyEntry(
+        keyStore.setKeyEntry(
             "own",
             Pem.privateKey(key),
             new char[0],
@@ -52,7 +52,7 @@ public final class PemContext {
       }
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(own, new char[0]);
+      keys.init(keyStore, new char[0]);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys.getKeyManagers(), trust.get(), null);
       return context;
@@ -64,11 +64,11 @@ public final class PemContext {
   private static TrustManager[] trustManagers(String roots, boolean allowExpired)
       throws GeneralSecurityException, IOException {
     if (roots.isEmpty()) {
-      return new TrustManager[] {HostTrust.shared()};
+      return new TrustManager[] {HostTrustManager.shared()};
     }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(HostTrust.trustStore(Pem.certificates(roots)));
+    trust.init(HostTrustManager.trustStore(Pem.certificates(roots)));
     return Stream.of(trust.getTrustManagers())
         .map(
             each ->

@@ -43,7 +43,7 @@ final class RevocableSslEngine extends SSLEngine {
         if (engine.getSession().getPeerCertificates()[0] instanceof X509Certificate certificate) {
           peer = Identity.of(certificate).orElse(null);
         }
-      } catch (SSLPeerUnverifiedException notBegun) {
+      } catch (SSLPeerUnverifiedException handshakeNotBegun) {
         return null;
       }
     }

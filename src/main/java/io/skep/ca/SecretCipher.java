@@ -36,7 +36,7 @@ public final class SecretCipher {
     return new SecretCipher(key, new SecureRandom());
   }
 
-  public Sealed seal(String plaintext) {
+  public Sealed encrypt(String plaintext) {
     try {
       Cipher cipher = withNewNonce();
       byte[] nonce = cipher.getIV();
@@ -48,8 +48,10 @@ public final class SecretCipher {
     }
   }
 
-  /** Like {@link #seal(String)}, but streams a text in chunks, so that it is never copied whole. */
-  void seal(Iterator<byte[]> chunks, OutputStream file) throws IOException {
+  /**
+   * Like {@link #encrypt(String)}, but streams a text in chunks, so that it is never copied whole.
+   */
+  void encrypt(Iterator<byte[]> chunks, OutputStream file) throws IOException {
     try (OutputStream out = Base64.getEncoder().wrap(file)) {
       Cipher cipher = withNewNonce();
       out.write(cipher.getIV());
@@ -72,7 +74,7 @@ public final class SecretCipher {
   }
 
   /** Decrypts; throws {@link IllegalStateException} for another key or a modified value. */
-  public String open(Sealed sealed) {
+  public String decrypt(Sealed sealed) {
     try {
       byte[] all = Base64.getDecoder().decode(sealed.base64());
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

@@ -30,7 +30,7 @@ public record SwarmIdentity(
   }
 
   /** Returns the root CA; throws {@link PkiException} if the certificate or key is invalid. */
-  public RootCa root(Instant now) {
+  public RootCa rootCa(Instant now) {
     return RootCa.of(rootCertificate, rootKey, now);
   }
 
@@ -45,7 +45,7 @@ public record SwarmIdentity(
       return Optional.of("ID has " + id.length() + " characters (expected: 25 of 0-9 and a-z)");
     }
     try {
-      String root = root(now).certificate();
+      String root = rootCa(now).certificate();
       return Stream.of(workerToken, managerToken)
                   .distinct()
                   .filter(token -> token.equals(token.strip()))

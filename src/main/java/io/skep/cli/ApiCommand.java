@@ -47,7 +47,7 @@ final class ApiCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (ApiClient apiClient = apiClientOptions.stream();
+    try (ApiClient apiClient = apiClientOptions.streamingClient();
         Response response = apiClient.send(method(), path, data);
         Reader body = new InputStreamReader(response.getBody(), StandardCharsets.UTF_8)) {
       // The writer escapes control characters, which is lossless only in JSON, so pipe other

@@ -186,7 +186,7 @@ final class CommandList {
   }
 
   /** Adds placeholders for the commands that picocli lacks, so that shell completion has them. */
-  static void addMissing(CommandLine skep) {
+  static void addPlaceholders(CommandLine skep) {
     for (Entry entry : ALL) {
       if (!skep.getSubcommands().containsKey(entry.name())) {
         CommandSpec command = CommandSpec.create();
@@ -206,7 +206,7 @@ final class CommandList {
   }
 
   /** Suggests the equivalent of another tool's command, which spelling alone would not find. */
-  static Optional<String> equivalentOf(String word) {
+  static Optional<String> equivalentCommand(String word) {
     return Optional.ofNullable(
         switch (word) {
           case "status" -> "skep health";

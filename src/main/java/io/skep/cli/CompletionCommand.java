@@ -35,7 +35,7 @@ public final class CompletionCommand implements Runnable {
 
   /** Returns the script. Commands that the parser lacks are completed without their options. */
   public static String script(String shell, CommandLine skep) {
-    CommandList.addMissing(skep);
+    CommandList.addPlaceholders(skep);
     return switch (shell) {
       case "bash" -> AutoComplete.bash("skep", skep);
       case "zsh" -> ZshCompletion.script(skep.getCommandSpec());

@@ -72,7 +72,9 @@ public final class Main {
     // In skep run, an @file argument belongs to the user's command, so don't expand it.
     boolean isRun = subcommand(arguments).equals("run");
     int status =
-        commandLineFor(arguments).setExpandAtFiles(!isRun).execute(Arguments.repair(arguments));
+        commandLineFor(arguments)
+            .setExpandAtFiles(!isRun)
+            .execute(Arguments.repairEncoding(arguments));
     if (status == 0 && Terminal.hasLostOutput()) {
       System.err.println(
           "skep: the standard output could not be written in full; is the disk full?");
@@ -176,7 +178,7 @@ public final class Main {
     }
     for (CommandSpec mixin : command.getCommandSpec().mixins().values()) {
       if (mixin.userObject() instanceof ApiClientOptions options) {
-        return printError(command, NameHints.message(failure, options));
+        return printError(command, NameHints.messageWithHint(failure, options));
       }
     }
     return printError(command, String.valueOf(failure.getMessage()));
@@ -216,7 +218,7 @@ public final class Main {
     }
     // Avoid picocli's suggestions, which are too loose: it offers "restore" for "reset".
     List<String> names = CommandList.ALL.stream().map(CommandList.Entry::name).toList();
-    return CommandList.equivalentOf(word)
+    return CommandList.equivalentCommand(word)
         .or(() -> Spelling.suggest(word, names))
         .or(() -> names.stream().filter(name -> name.startsWith(word)).findFirst())
         .stream()

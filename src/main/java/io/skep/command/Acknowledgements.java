@@ -25,11 +25,11 @@ final class Acknowledgements {
   }
 
   /** Stores an acknowledgement in the log. */
-  interface Write extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
+  interface AckWriter extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
   /** The unwritten acknowledgements: first and highest log index, number, and starting time. */
-  private record Batch(long first, long highest, int count, long sinceNanos, Write write) {
-    Batch add(long index, Write latest) {
+  private record Batch(long first, long highest, int count, long sinceNanos, AckWriter write) {
+    Batch add(long index, AckWriter latest) {
       return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latest);
     }
   }
@@ -53,7 +53,7 @@ final class Acknowledgements {
 
   /** Writes the acknowledgement now if it sets {@code atOnce}, otherwise later with a batch. */
   CompletableFuture<CommandResult> acknowledge(
-      SubscriptionId id, Acknowledge acknowledge, Write write) {
+      SubscriptionId id, Acknowledge acknowledge, AckWriter write) {
     if (acknowledge.atOnce()) {
       long highest = Math.max(acknowledge.index(), highestUnwritten(id));
       return highest == 0 ? noChange() : flush(id, highest, write);
@@ -103,7 +103,7 @@ final class Acknowledgements {
   }
 
   /** Writes the index, and drops it from the batch only once the swarm's state has it. */
-  private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, Write write) {
+  private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, AckWriter write) {
     return write
         .apply(new Acknowledge(index, true))
         .whenComplete((result, failure) -> discardUpTo(id, index));

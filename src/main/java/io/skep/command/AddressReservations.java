@@ -1,6 +1,6 @@
 package io.skep.command;
 
-import io.skep.command.admission.FormatRules;
+import io.skep.command.admission.StorageFormatRules;
 import io.skep.entity.CommandResult;
 import io.skep.entity.network.Network;
 import io.skep.entity.network.NetworkCommand;
@@ -15,7 +15,7 @@ import io.skep.entity.task.TaskRejection.NoAddressLeft;
 import io.skep.model.Feature;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -88,7 +88,7 @@ public final class AddressReservations {
       reserve(allocated.virtualIps(), owner);
     }
     return releaseWhenDone(
-        allocated.virtualIps(), send.apply(new ServiceCommand.Addressed(command, allocated)));
+        allocated.virtualIps(), send.apply(new ServiceCommand.WithAddresses(command, allocated)));
   }
 
   private static boolean isWithoutEndpoint(SwarmView view, ServiceId id, ServiceSpec spec) {
@@ -122,8 +122,8 @@ public final class AddressReservations {
       for (NetworkId network : task == null ? List.<NetworkId>of() : networks(view, task)) {
         Optional<AllocatedAddress> fixed =
             task == null
-                    || OneOff.isOneOff(task.serviceId())
-                    || !view.allows(Feature.CONTAINER_OPTIONS)
+                    || OneOffNames.isOneOff(task.serviceId())
+                    || !view.supports(Feature.CONTAINER_OPTIONS)
                 ? Optional.empty()
                 : FixedAddresses.inNetwork(view.shared(), task.spec(), network);
         Optional<AllocatedAddress> next =
@@ -155,7 +155,7 @@ public final class AddressReservations {
   /** The networks in which the task needs an address of its own, in the order of its spec. */
   private static List<NetworkId> networks(SwarmView view, Task task) {
     ServiceSpec service =
-        view.service(OneOff.owner(task.serviceId()))
+        view.service(OneOffNames.originService(task.serviceId()))
             .map(entry -> entry.value().spec())
             .orElse(null);
     return service == null
@@ -163,7 +163,7 @@ public final class AddressReservations {
         : Endpoints.taskNetworks(task.spec(), service, view.shared()).stream()
             .filter(
                 network ->
-                    !OneOff.isOneOff(task.serviceId())
+                    !OneOffNames.isOneOff(task.serviceId())
                         || !view.shared().ingress().equals(Optional.of(network)))
             .filter(network -> view.shared().addresses().of(network).isPresent())
             .toList();
@@ -186,7 +186,7 @@ public final class AddressReservations {
   }
 
   private static int hostMtu(SwarmView view) {
-    return view.allows(Feature.HOST_MTU)
+    return view.supports(Feature.HOST_MTU)
         ? view.nodes().values().stream()
             .mapToInt(node -> NodeDescription.mtu(node.value().description()))
             .reduce(NetworkMtu.DEFAULT_MTU, Math::min)
@@ -198,7 +198,7 @@ public final class AddressReservations {
    * downgraded to Skep 0.1.0, which derives subnets without considering routes.
    */
   private static List<HostRoute> routes(SwarmView view) {
-    return FormatRules.keepsFirstFormat(view)
+    return StorageFormatRules.staysDowngradable(view)
         ? List.of()
         : view.nodes().values().stream()
             .flatMap(node -> Stream.ofNullable(node.value().description()))

@@ -15,12 +15,12 @@ import java.util.function.UnaryOperator;
  * @param commitIndex the index of the last committed event
  * @param journalProblem why the event journal currently accepts no writes; empty if it does
  * @param limits the size and count limits for clients' commands
- * @param stamp adds to a command's metadata the total by which the clock has been corrected, see
- *     {@link SwarmClock#stamp}
+ * @param addClockOffset adds to a command's metadata the total by which the clock has been
+ *     corrected, see {@link SwarmClock#stamp}
  */
 public record CommandContext(
     LiveView view,
     LongSupplier commitIndex,
     Supplier<Optional<String>> journalProblem,
     Limits limits,
-    UnaryOperator<Meta> stamp) {}
+    UnaryOperator<Meta> addClockOffset) {}

@@ -75,20 +75,20 @@ public interface Commands {
   CompletionStage<CommandResult> move(MoveId id, MoveCommand command, Meta meta);
 
   /** Tracks an API request that has an idempotency key; {@code id} is a digest of the key. */
-  CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta);
+  CompletionStage<CommandResult> idempotentRequest(String id, RequestCommand command, Meta meta);
 
   /** Records that the command with this unique ID was refused. */
-  CompletionStage<CommandResult> refusal(String requestId, CommandRefused refused, Meta meta);
+  CompletionStage<CommandResult> recordRefusal(String requestId, CommandRefused refused, Meta meta);
 
   /** Records an observation or a decision about local volumes, under a unique event ID. */
-  CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta);
+  CompletionStage<CommandResult> recordVolumeData(String id, DataEvent event, Meta meta);
 
   /** Records that the retention policy empties or archives the events up to a log index. */
-  CompletionStage<CommandResult> history(HistoryEvent event, Meta meta);
+  CompletionStage<CommandResult> recordRetention(HistoryEvent event, Meta meta);
 
   /** Changes the access policy. Refused while the swarm's storage format is too old for it. */
-  CompletionStage<CommandResult> access(AccessEvent change, Meta meta);
+  CompletionStage<CommandResult> changeAccess(AccessEvent change, Meta meta);
 
-  /** Records an exec, attach, copy or kill on a container; refused like {@link #access}. */
-  CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta);
+  /** Records an exec, attach, copy or kill on a container; refused like {@link #changeAccess}. */
+  CompletionStage<CommandResult> recordExec(String id, ContainerEntered entered, Meta meta);
 }

@@ -26,14 +26,14 @@ public final class CreationFastPath {
   @FunctionalInterface
   public interface Journal {
     /** Writes the first events of an entity; empty if that must be left to the entity's actor. */
-    Optional<CompletionStage<?>> begin(
+    Optional<CompletionStage<?>> writeFirstEvents(
         String persistenceId, List<?> events, BooleanSupplier hasNoActor);
   }
 
   private final Journal journal;
 
   /** The persistence ids of entities with an actor, which must remain their only writer. */
-  private final Set<String> running = ConcurrentHashMap.newKeySet();
+  private final Set<String> entitiesWithActor = ConcurrentHashMap.newKeySet();
 
   public CreationFastPath(Journal journal) {
     this.journal = journal;
@@ -41,15 +41,15 @@ public final class CreationFastPath {
 
   /** Must be called before the actor of an entity starts. */
   void onActorStarting(String persistenceId) {
-    running.add(persistenceId);
+    entitiesWithActor.add(persistenceId);
   }
 
   void onActorStopped(String persistenceId) {
-    running.remove(persistenceId);
+    entitiesWithActor.remove(persistenceId);
   }
 
   /** Executes the command if it creates a service; returns false if the router must handle it. */
-  boolean tryCreate(SwarmView view, EntityRouter.Route route) {
+  boolean tryCreate(SwarmView view, EntityRouter.RoutedCommand route) {
     if (!(route.command() instanceof ServiceCommand command)
         || route.answer().isDone()
         || view.service(new ServiceId(route.id())).isPresent()
@@ -61,7 +61,8 @@ public final class CreationFastPath {
     String key = route.kind().persistenceId(route.id());
     List<?> events =
         accepted.events().stream().map(event -> new Recorded<>(route.meta(), event)).toList();
-    Optional<CompletionStage<?>> write = journal.begin(key, events, () -> !running.contains(key));
+    Optional<CompletionStage<?>> write =
+        journal.writeFirstEvents(key, events, () -> !entitiesWithActor.contains(key));
     write.ifPresent(
         stage -> stage.whenComplete((done, failure) -> route.answer().complete(outcome(failure))));
     return write.isPresent();

@@ -4,7 +4,7 @@ import io.skep.entity.Decider;
 import io.skep.entity.EntityMessage;
 import io.skep.entity.EventSourcedEntity;
 import io.skep.entity.SingleEventDecider;
-import io.skep.entity.access.EntryDecider;
+import io.skep.entity.access.ExecRecordDecider;
 import io.skep.entity.access.PolicyDecider;
 import io.skep.entity.cluster.ClusterDecider;
 import io.skep.entity.config.ConfigDecider;
@@ -41,14 +41,14 @@ import org.jspecify.annotations.Nullable;
  * Creates the persistent actor for each kind of entity. A decider turns an entity's commands into
  * events. The view is the current state of the whole swarm, built from the event log.
  */
-record EntityActors(PersistenceId persistenceId, ViewStates states) {
+record EntityActors(PersistenceId persistenceId, InitialEntityStates states) {
   /**
    * Returns the behavior of an entity. Long-lived entities start from the view, because some of
    * their events may be archived. The others keep all their events while they exist, and replay
    * them. Throws for {@link EntityKind#TERM} (Raft terms), which takes no commands.
    */
   static Behavior<? extends EntityMessage<?>> behavior(
-      EntityKind kind, String id, ViewStates states) {
+      EntityKind kind, String id, InitialEntityStates states) {
     return new EntityActors(PersistenceId.ofUniqueId(kind.persistenceId(id)), states).of(kind, id);
   }
 
@@ -88,7 +88,7 @@ record EntityActors(PersistenceId persistenceId, ViewStates states) {
           EventSourcedEntity.create(persistenceId, new SingleEventDecider<CommandRefused>());
       // Findings about local volumes.
       case DATA -> EventSourcedEntity.create(persistenceId, new SingleEventDecider<DataEvent>());
-      case EXEC -> EventSourcedEntity.create(persistenceId, new EntryDecider());
+      case EXEC -> EventSourcedEntity.create(persistenceId, new ExecRecordDecider());
       case HISTORY -> EventSourcedEntity.create(persistenceId, new RetentionDecider());
       case TERM -> throw new IllegalArgumentException("entity kind: " + kind + " has no commands");
     };

@@ -3,13 +3,13 @@ package io.skep.command;
 import io.skep.command.admission.AdmissionRule;
 import io.skep.command.admission.DataRules;
 import io.skep.command.admission.DeploymentRules;
-import io.skep.command.admission.FormatRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.MoveRules;
 import io.skep.command.admission.NetworkRules;
-import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
+import io.skep.command.admission.SecretConfigRules;
 import io.skep.command.admission.ServiceRules;
+import io.skep.command.admission.StorageFormatRules;
 import io.skep.command.admission.SubscriptionRules;
 import io.skep.command.admission.VolumeRules;
 import io.skep.entity.CommandResult;
@@ -193,20 +193,20 @@ public final class EntityCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta) {
     return admitAndSend(
-        PayloadUseRules.of(id, command), EntityKind.SECRET, id.value(), command, meta);
+        SecretConfigRules.of(id, command), EntityKind.SECRET, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta) {
     return admitAndSend(
-        PayloadUseRules.of(id, command), EntityKind.CONFIG, id.value(), command, meta);
+        SecretConfigRules.of(id, command), EntityKind.CONFIG, id.value(), command, meta);
   }
 
   @Override
   public CompletionStage<CommandResult> network(NetworkId id, NetworkCommand command, Meta meta) {
     AdmissionRule rule = NetworkRules.of(view(), id, command);
     if (command instanceof ObserveContainer) {
-      return ifAllowed(
+      return ifSupported(
           Feature.CONTAINER_NAMES,
           () -> admitAndSend(rule, EntityKind.NETWORK, id.value(), command, meta));
     }
@@ -266,7 +266,7 @@ public final class EntityCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
+  public CompletionStage<CommandResult> recordVolumeData(String id, DataEvent event, Meta meta) {
     return admitAndSend(DataRules.of(event), EntityKind.DATA, id, event, meta);
   }
 
@@ -300,43 +300,45 @@ public final class EntityCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
+  public CompletionStage<CommandResult> idempotentRequest(
+      String id, RequestCommand command, Meta meta) {
     return command instanceof RequestServed
-        ? ifAllowed(Feature.REQUEST_RECORDS, () -> route(EntityKind.REQUEST, id, command, meta))
+        ? ifSupported(Feature.REQUEST_RECORDS, () -> route(EntityKind.REQUEST, id, command, meta))
         : route(EntityKind.REQUEST, id, command, meta);
   }
 
   @Override
-  public CompletionStage<CommandResult> refusal(
+  public CompletionStage<CommandResult> recordRefusal(
       String requestId, CommandRefused refused, Meta meta) {
     return route(EntityKind.REFUSAL, requestId, refused, meta);
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
+  public CompletionStage<CommandResult> recordRetention(HistoryEvent event, Meta meta) {
     return event instanceof HistoryRemoved
         ? route(EntityKind.HISTORY, event.entityId(), event, meta)
-        : ifAllowed(
+        : ifSupported(
             Feature.ARCHIVE, () -> route(EntityKind.HISTORY, event.entityId(), event, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    return ifAllowed(
+  public CompletionStage<CommandResult> changeAccess(AccessEvent change, Meta meta) {
+    return ifSupported(
         AccessEvent.featureOf(change), () -> route(EntityKind.ACCESS, Policy.ID, change, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
-    return ifAllowed(Feature.EXEC_RECORDS, () -> route(EntityKind.EXEC, id, entered, meta));
+  public CompletionStage<CommandResult> recordExec(String id, ContainerEntered entered, Meta meta) {
+    return ifSupported(Feature.EXEC_RECORDS, () -> route(EntityKind.EXEC, id, entered, meta));
   }
 
   /** Refuses the command if a manager of an earlier release could not read its events. */
-  private CompletionStage<CommandResult> ifAllowed(
+  private CompletionStage<CommandResult> ifSupported(
       Feature feature, Supplier<CompletionStage<CommandResult>> command) {
-    return view().allows(feature)
+    return view().supports(feature)
         ? command.get()
-        : CompletableFuture.completedFuture(new CommandResult.Refused(feature.refusal()));
+        : CompletableFuture.completedFuture(
+            new CommandResult.Refused(feature.unsupportedRejection()));
   }
 
   private CompletionStage<CommandResult> route(
@@ -348,20 +350,21 @@ public final class EntityCommands implements Commands {
   /** Sends the command; completes once the view holds the outcome, without a timeout. */
   private CompletableFuture<CommandResult> sendAndAwaitView(
       EntityKind kind, String id, Object command, Meta meta) {
-    Optional<Rejection> tooNew = FormatRules.check(view(), command);
+    Optional<Rejection> tooNew = StorageFormatRules.check(view(), command);
     if (tooNew.isPresent()) {
       return CompletableFuture.completedFuture(new CommandResult.Refused(tooNew.get()));
     }
     CompletableFuture<CommandResult> result = pendingResults.register();
-    EntityRouter.Route route =
-        new EntityRouter.Route(kind, id, command, commandContext.stamp().apply(meta), result);
+    EntityRouter.RoutedCommand route =
+        new EntityRouter.RoutedCommand(
+            kind, id, command, commandContext.addClockOffset().apply(meta), result);
     if (!creationFastPath.tryCreate(view(), route)) {
       router.tell(route);
     }
     // The callbacks of a service command only pass the result on, so they need no thread pool.
-    LiveView.CompletionThread waking =
+    LiveView.CompletionThread completionThread =
         kind == EntityKind.SERVICE
-            ? LiveView.CompletionThread.FEEDER
+            ? LiveView.CompletionThread.VIEW_UPDATER
             : LiveView.CompletionThread.POOL;
     return result
         .thenCompose(
@@ -369,7 +372,7 @@ public final class EntityCommands implements Commands {
                 mayHaveWritten(commandResult)
                     ? commandContext
                         .view()
-                        .whenReached(commandContext.commitIndex().getAsLong(), waking)
+                        .whenReached(commandContext.commitIndex().getAsLong(), completionThread)
                         .thenApply(now -> commandResult)
                     : CompletableFuture.completedFuture(commandResult))
         .exceptionally(

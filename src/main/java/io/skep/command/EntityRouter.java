@@ -3,7 +3,7 @@ package io.skep.command;
 import io.skep.entity.CommandResult;
 import io.skep.entity.EntityMessage;
 import io.skep.entity.EntityMessage.Decided;
-import io.skep.entity.EntityMessage.Order;
+import io.skep.entity.EntityMessage.Envelope;
 import io.skep.entity.EntityMessage.Passivate;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
@@ -43,7 +43,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   public sealed interface Message {}
 
   /** A command for an entity; {@code answer} is always completed, never exceptionally. */
-  record Route(
+  record RoutedCommand(
       EntityKind kind,
       String id,
       Object command,
@@ -59,8 +59,8 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private static final class ActiveEntity {
     final String key;
     final ActorRef<EntityMessage<Object>> actor;
-    final SequencedMap<Long, Route> inFlight = new LinkedHashMap<>();
-    final Queue<Route> queued = new ArrayDeque<>();
+    final SequencedMap<Long, RoutedCommand> inFlight = new LinkedHashMap<>();
+    final Queue<RoutedCommand> queued = new ArrayDeque<>();
     boolean usedSinceSweep = true;
     boolean stopping;
 
@@ -76,7 +76,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   private final int maxPending;
   private final SequencedSet<ActiveEntity> idle = new LinkedHashSet<>();
   private final PendingResults pendingResults;
-  private final ViewStates states;
+  private final InitialEntityStates initialStates;
   private final CreationFastPath creationFastPath;
   private final ActorRef<Decided> replyAdapter;
   private final Map<String, ActiveEntity> entities = new HashMap<>();
@@ -88,11 +88,11 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       ActorContext<Message> context,
       int maxPending,
       PendingResults pendingResults,
-      ViewStates states,
+      InitialEntityStates initialStates,
       CreationFastPath creationFastPath) {
     super(context);
     this.creationFastPath = creationFastPath;
-    this.states = states;
+    this.initialStates = initialStates;
     this.maxPending = maxPending;
     this.pendingResults = pendingResults;
     this.replyAdapter = context.messageAdapter(Decided.class, Answered::new);
@@ -107,7 +107,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       Duration idleTimeout,
       int maxPending,
       PendingResults pendingResults,
-      ViewStates states,
+      InitialEntityStates initialStates,
       CreationFastPath creationFastPath) {
     return Behaviors.setup(
         context ->
@@ -115,14 +115,14 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
                 timers -> {
                   timers.startTimerWithFixedDelay(new Sweep(), idleTimeout);
                   return new EntityRouter(
-                      context, maxPending, pendingResults, states, creationFastPath);
+                      context, maxPending, pendingResults, initialStates, creationFastPath);
                 }));
   }
 
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Route.class, this::route)
+        .onMessage(RoutedCommand.class, this::route)
         .onMessage(Answered.class, this::onDecided)
         .onMessage(Sweep.class, sweep -> passivateIdle())
         .onSignal(ChildFailed.class, failed -> onEntityStopped(failed.getRef(), failed.getCause()))
@@ -131,7 +131,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
         .build();
   }
 
-  private Behavior<Message> route(Route route) {
+  private Behavior<Message> route(RoutedCommand route) {
     String key = route.kind().persistenceId(route.id());
     ActiveEntity entity = entities.computeIfAbsent(key, missing -> start(missing, route));
     entity.usedSinceSweep = true;
@@ -150,9 +150,10 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
   }
 
   @SuppressWarnings("unchecked") // the kind determines both the command type and the behavior
-  private ActiveEntity start(String key, Route route) {
+  private ActiveEntity start(String key, RoutedCommand route) {
     Behavior<EntityMessage<Object>> behavior =
-        (Behavior<EntityMessage<Object>>) EntityActors.behavior(route.kind(), route.id(), states);
+        (Behavior<EntityMessage<Object>>)
+            EntityActors.behavior(route.kind(), route.id(), initialStates);
     creationFastPath.onActorStarting(key);
     ActorRef<EntityMessage<Object>> actor =
         getContext().spawnAnonymous(behavior, DispatcherSelector.sameAsParent());
@@ -162,18 +163,18 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     return entity;
   }
 
-  private void forward(ActiveEntity entity, Route route) {
+  private void forward(ActiveEntity entity, RoutedCommand route) {
     long number = ++lastNumber;
     idle.remove(entity);
     entity.inFlight.put(number, route);
     byCommandNumber.put(number, entity);
-    entity.actor.tell(new Order<>(number, route.command(), route.meta(), replyAdapter));
+    entity.actor.tell(new Envelope<>(number, route.command(), route.meta(), replyAdapter));
   }
 
   private Behavior<Message> onDecided(Answered answered) {
     ActiveEntity entity = byCommandNumber.remove(answered.decided().number());
     if (entity != null) {
-      Route route = entity.inFlight.remove(answered.decided().number());
+      RoutedCommand route = entity.inFlight.remove(answered.decided().number());
       if (route != null) {
         route.answer().complete(answered.decided().outcome());
       }
@@ -209,7 +210,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     creationFastPath.onActorStopped(entity.key);
     idle.remove(entity);
     entity.inFlight.keySet().forEach(byCommandNumber::remove);
-    List<Route> toResend = new ArrayList<>();
+    List<RoutedCommand> toResend = new ArrayList<>();
     CommandResult outcome = resultOfFailedWrite(cause);
     if (outcome instanceof CommandResult.Refused && !entity.inFlight.isEmpty()) {
       // The journal refused only the first write. The later commands never ran, so they are resent.

@@ -65,7 +65,7 @@ final class Quota {
     if (inProgress.computeIfPresent(
             kind.persistenceId(id), (key, count) -> count > 1 ? count - 1 : null)
         == null) {
-      usage().measure(views.get(), kind, id);
+      usage().recount(views.get(), kind, id);
     }
   }
 

@@ -45,7 +45,7 @@ public final class RateLimitedRefusalLog implements RefusalLog {
   }
 
   @Override
-  public synchronized void refused(Meta meta, EntityKind kind, String id, String reason) {
+  public synchronized void recordRefusal(Meta meta, EntityKind kind, String id, String reason) {
     recordRepeated(meta.time());
     Refusal exact = new Refusal(meta.principal(), kind.toString(), truncate(id), truncate(reason));
     Refusal refusal =

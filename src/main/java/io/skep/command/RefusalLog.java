@@ -10,5 +10,5 @@ public interface RefusalLog {
    * Records a refused command, which changed nothing, with the message that the client received. If
    * there is no such object, {@code id} is the name that the client used. Must not block.
    */
-  void refused(Meta meta, EntityKind kind, String id, String reason);
+  void recordRefusal(Meta meta, EntityKind kind, String id, String reason);
 }

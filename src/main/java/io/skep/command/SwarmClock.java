@@ -46,7 +46,7 @@ public final class SwarmClock implements InstantSource {
   private static final long LATE_COMMAND_WINDOW_MILLIS = 60_000;
 
   private final InstantSource wall;
-  private final LongSupplier nanos;
+  private final LongSupplier monotonicNanos;
   private final LongConsumer baseSaver;
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private @Nullable Long base;
@@ -71,16 +71,19 @@ public final class SwarmClock implements InstantSource {
    * baseSaver} saved in an earlier process with the same monotonic clock.
    */
   public SwarmClock(
-      InstantSource wall, LongSupplier nanos, OptionalLong knownBase, LongConsumer baseSaver) {
+      InstantSource wall,
+      LongSupplier monotonicNanos,
+      OptionalLong knownBase,
+      LongConsumer baseSaver) {
     this.wall = wall;
-    this.nanos = nanos;
+    this.monotonicNanos = monotonicNanos;
     this.baseSaver = baseSaver;
     this.base = knownBase.isPresent() ? knownBase.getAsLong() : null;
     this.savedBase = base;
   }
 
-  public SwarmClock(InstantSource wall, LongSupplier nanos) {
-    this(wall, nanos, OptionalLong.empty(), _ -> {});
+  public SwarmClock(InstantSource wall, LongSupplier monotonicNanos) {
+    this(wall, monotonicNanos, OptionalLong.empty(), _ -> {});
   }
 
   /** Returns the wall-clock time. */
@@ -93,7 +96,7 @@ public final class SwarmClock implements InstantSource {
   public synchronized void observe(List<LoggedEvent> events, long lastIndex) {
     Meta last =
         events.reversed().stream()
-            .filter(ClockShift::hasClock)
+            .filter(ClockShift::hasLeaderTime)
             .map(event -> event.recorded().meta())
             .findFirst()
             .orElse(null);
@@ -204,6 +207,6 @@ public final class SwarmClock implements InstantSource {
   }
 
   private long monotonic() {
-    return Math.floorDiv(nanos.getAsLong(), 1_000_000);
+    return Math.floorDiv(monotonicNanos.getAsLong(), 1_000_000);
   }
 }

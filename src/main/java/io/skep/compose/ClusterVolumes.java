@@ -32,7 +32,7 @@ final class ClusterVolumes {
       String name = project.fullName(declared);
       if (declared.get("external").flag()) {
         declared.get(KEY).ignore("the volume is external");
-        declared.skip();
+        declared.markHandled();
         continue;
       }
       VolumeSpec spec =

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * The stack that results from converting a Compose or stack file, given as its model (normalized
  * JSON). There is a warning for each key that has no effect, or an unexpected one.
  */
-public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpretation reading) {
+public record ComposeStack(
+    StackSpec spec, List<String> warnings, StackInterpretation interpretation) {
   public ComposeStack {
     warnings = List.copyOf(warnings);
   }
@@ -64,14 +65,14 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpret
             LegacyConversion.addTo(
                 new Services(project, networks).read(), project, body.path("compose")),
             networks.networksToCreate(),
-            Payloads.declared(project, "secrets", body.path("secrets")),
-            Payloads.declared(project, "configs", body.path("configs")),
+            SecretsAndConfigs.declared(project, "secrets", body.path("secrets")),
+            SecretsAndConfigs.declared(project, "configs", body.path("configs")),
             ClusterVolumes.declared(project));
     model.forEachUnread((value, known) -> UnsupportedKeys.report(project, value, known));
-    StackInterpretation reading =
+    StackInterpretation interpretation =
         new StackInterpretation(choice.format().id(), choice.reason(), findings.harmlessWarnings());
-    findings.throwIfRefused(reading);
-    return new ComposeStack(spec, findings.warnings(), reading);
+    findings.throwIfRefused(interpretation);
+    return new ComposeStack(spec, findings.warnings(), interpretation);
   }
 
   /**
@@ -102,13 +103,13 @@ public record ComposeStack(StackSpec spec, List<String> warnings, StackInterpret
 
   /** Whether a deployed service has a trait that only Skep 0.3.0's Compose format gives it. */
   private static boolean hasLegacyTraits(String stack, JsonNode model, DeployedStack deployed) {
-    Function<FileFormat, List<StackService>> read =
+    Function<FileFormat, List<StackService>> convert =
         format -> {
           Project project = new Project(stack, new Value(model, new Findings()), format, deployed);
           return new Services(project, new Networks(project)).read();
         };
-    List<StackService> asLegacy = read.apply(FileFormat.EARLIER_COMPOSE);
-    List<StackService> asStack = read.apply(FileFormat.STACK);
+    List<StackService> asLegacy = convert.apply(FileFormat.LEGACY_COMPOSE);
+    List<StackService> asStack = convert.apply(FileFormat.STACK);
     return IntStream.range(0, asLegacy.size())
         .anyMatch(
             i ->

@@ -18,23 +18,24 @@ import org.jspecify.annotations.Nullable;
 final class Containers {
   private Containers() {}
 
-  static ContainerSpec read(Project project, Value service, List<Mount> mounts, Options options) {
+  static ContainerSpec read(
+      Project project, Value service, List<Mount> mounts, ContainerOptionLabels options) {
     Map<String, String> labels = project.labels(service);
     Templates templates = new Templates(project, service);
     if (project.isCompose()) {
       options.read(project, service);
-      new Sharing(project).addTo(options, service);
+      new SharedNamespaces(project).addTo(options, service);
     }
-    if (project.hasComposeSemantics(service)) {
+    if (project.followsComposeRules(service)) {
       labels.put(ComposeService.LABEL, service.key());
     } else {
       warnOfSelfCheck(service);
     }
     Devices.addTo(labels, service);
-    List<String> added = Security.capabilities(service.get("cap_add"));
-    List<String> dropped =
+    List<String> capAdd = Security.capabilities(service.get("cap_add"));
+    List<String> capDrop =
         Security.capabilities(service.get("cap_drop")).stream()
-            .filter(name -> !added.contains(name))
+            .filter(name -> !capAdd.contains(name))
             .toList();
     List<String> entrypoint = service.get("entrypoint").texts();
     List<String> command = service.get("command").texts();
@@ -48,40 +49,41 @@ final class Containers {
     } else if (isEntrypointCleared) {
       service.get("entrypoint").ignore("the image's entrypoint stays unless another is named");
     }
-    Value score = service.get("oom_score_adj");
+    Value oomScore = service.get("oom_score_adj");
     Privileges privileges = Security.privileges(project, service, options);
     options.addTo(labels);
     Value hostname = service.get("hostname");
     return new ContainerSpec(
         ImageName.familiar(imageReference(service.get("image").text())),
         labels,
-        Omitted.ifEmpty(entrypoint),
-        Omitted.ifEmpty(command),
+        Omitted.nullIfEmpty(entrypoint),
+        Omitted.nullIfEmpty(command),
         hostname.text().isEmpty() ? null : templates.escape(hostname, hostname.text()),
-        Omitted.ifEmpty(environment(service.get("environment"), templates)),
+        Omitted.nullIfEmpty(environment(service.get("environment"), templates)),
         service.get("working_dir").textOrNull(),
         service.get("user").textOrNull(),
-        Omitted.ifEmpty(service.get("group_add").texts()),
+        Omitted.nullIfEmpty(service.get("group_add").texts()),
         privileges,
         service.get("init").ifSet(Value::flag),
         service.get("stop_signal").textOrNull(),
         service.get("tty").flag(),
         service.get("stdin_open").flag(),
         service.get("read_only").flag(),
-        Omitted.ifEmpty(mounts.stream().map(templates::escapeMount).toList()),
+        Omitted.nullIfEmpty(mounts.stream().map(templates::escapeMount).toList()),
         service.get("stop_grace_period").ifSet(Value::nanos),
         service.get("healthcheck").ifSet(Containers::healthcheck),
-        Omitted.ifEmpty(
+        Omitted.nullIfEmpty(
             service.get("extra_hosts").items().stream().map(Containers::extraHost).toList()),
         dns(service),
-        Omitted.ifEmpty(Payloads.secretsOf(project, service)),
-        Omitted.ifEmpty(Payloads.configsOf(project, service)),
+        Omitted.nullIfEmpty(SecretsAndConfigs.secretsOf(project, service)),
+        Omitted.nullIfEmpty(SecretsAndConfigs.configsOf(project, service)),
         service.get("isolation").textOrNull(),
-        Omitted.ifEmpty(service.get("sysctls").mapping()),
-        Omitted.ifEmpty(added),
-        Omitted.ifEmpty(dropped),
-        Omitted.ifEmpty(service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
-        project.honours(score) ? score.number(-1000, 1000) : 0);
+        Omitted.nullIfEmpty(service.get("sysctls").mapping()),
+        Omitted.nullIfEmpty(capAdd),
+        Omitted.nullIfEmpty(capDrop),
+        Omitted.nullIfEmpty(
+            service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
+        project.honoursElseWarns(oomScore) ? oomScore.number(-1000, 1000) : 0);
   }
 
   /** Adds {@code sha256:} to a bare image ID, which an engine accepts but a spec does not. */
@@ -110,15 +112,15 @@ final class Containers {
   }
 
   private static Healthcheck healthcheck(Value check) {
-    Healthcheck read =
+    Healthcheck enabled =
         new Healthcheck(
-            Omitted.ifEmpty(check.get("test").texts()),
+            Omitted.nullIfEmpty(check.get("test").texts()),
             check.get("interval").nanos(),
             check.get("timeout").nanos(),
             check.get("start_period").nanos(),
             check.get("start_interval").nanos(),
             check.get("retries").count());
-    return check.get("disable").flag() ? new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0) : read;
+    return check.get("disable").flag() ? new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0) : enabled;
   }
 
   private static String extraHost(Value entry) {
@@ -133,9 +135,9 @@ final class Containers {
   private static @Nullable DnsConfig dns(Value service) {
     DnsConfig dns =
         new DnsConfig(
-            Omitted.ifEmpty(service.get("dns").texts()),
-            Omitted.ifEmpty(service.get("dns_search").texts()),
-            Omitted.ifEmpty(service.get("dns_opt").texts()));
+            Omitted.nullIfEmpty(service.get("dns").texts()),
+            Omitted.nullIfEmpty(service.get("dns_search").texts()),
+            Omitted.nullIfEmpty(service.get("dns_opt").texts()));
     return dns.equals(new DnsConfig(null, null, null)) ? null : dns;
   }
 

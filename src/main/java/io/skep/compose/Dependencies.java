@@ -90,7 +90,7 @@ final class Dependencies {
                         false,
                         true,
                         link)),
-        new Sharing(project)
+        new SharedNamespaces(project)
             .references(service).stream()
                 .filter(each -> services.has(each.service()))
                 .map(
@@ -105,12 +105,12 @@ final class Dependencies {
   }
 
   private static Edge edge(Value service, Value entry) {
-    String word =
+    String conditionName =
         entry
             .get("condition")
             .oneOf("service_started", "service_healthy", "service_completed_successfully");
     Condition condition =
-        switch (word) {
+        switch (conditionName) {
           case "service_healthy" -> Condition.HEALTHY;
           case "service_completed_successfully" -> Condition.COMPLETED;
           case null, default -> Condition.STARTED;

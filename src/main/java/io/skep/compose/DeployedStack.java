@@ -32,6 +32,6 @@ public record DeployedStack(
 
   /** The newest format other than Compose. Only Compose is also recorded in a service label. */
   Optional<String> lastNonComposeFormat() {
-    return formats.stream().filter(word -> !word.equals(FileFormat.COMPOSE.id())).findFirst();
+    return formats.stream().filter(format -> !format.equals(FileFormat.COMPOSE.id())).findFirst();
   }
 }

@@ -14,7 +14,7 @@ public enum FileFormat {
    * How Skep 0.3.0 read files that only Compose accepts: a few more keys than in a stack file, and
    * Swarm's defaults. Retained for stacks deployed that way, whose specs must not change.
    */
-  EARLIER_COMPOSE("compose-0.3");
+  LEGACY_COMPOSE("compose-0.3");
 
   /** The top-level key with which a file declares its format. */
   public static final String KEY = "x-skep-format";

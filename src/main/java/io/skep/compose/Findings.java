@@ -17,7 +17,7 @@ final class Findings {
 
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Set<String> harmless = new LinkedHashSet<>();
-  private final Map<String, String> problems = new LinkedHashMap<>();
+  private final Map<String, String> errors = new LinkedHashMap<>();
 
   void warn(String path, String text) {
     warnings.add(path + ": " + text);
@@ -30,7 +30,7 @@ final class Findings {
 
   /** Adds an error. Only the first for a key counts, because later ones follow from it. */
   void refuse(String path, String text) {
-    problems.putIfAbsent(path, path + ": " + text);
+    errors.putIfAbsent(path, path + ": " + text);
   }
 
   List<String> warnings() {
@@ -38,16 +38,16 @@ final class Findings {
   }
 
   boolean hasErrorBelow(String path) {
-    return problems.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
+    return errors.keySet().stream().anyMatch(each -> each.startsWith(path + "."));
   }
 
   Set<String> harmlessWarnings() {
     return Set.copyOf(lines(harmless));
   }
 
-  void throwIfRefused(@Nullable StackInterpretation reading) {
-    if (!problems.isEmpty()) {
-      throw new ComposeRefused(lines(problems.values()), reading);
+  void throwIfRefused(@Nullable StackInterpretation interpretation) {
+    if (!errors.isEmpty()) {
+      throw new ComposeRefused(lines(errors.values()), interpretation);
     }
   }
 

@@ -31,23 +31,23 @@ record FormatChoice(FileFormat format, String reason) {
       return new FormatChoice(requested.get(), "--read-as says so");
     }
     boolean takesOver = body.path("takeOver").asBoolean();
-    if (deployed.services().isEmpty() && !deployed.swarm().readsAsCompose() && !takesOver) {
+    if (deployed.services().isEmpty() && !deployed.swarm().defaultsToCompose() && !takesOver) {
       boolean needsCompose =
           declared
               .map(FileFormat.COMPOSE::equals)
               .orElseGet(() -> FormatDetection.needsCompose(model));
       return new FormatChoice(
-          needsCompose ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK,
+          needsCompose ? FileFormat.LEGACY_COMPOSE : FileFormat.STACK,
           "the swarm has the defaults of Skep 0.3.0");
     }
     boolean isDeployedWithoutLabel = !deployed.services().isEmpty() && !deployed.hasComposeLabel();
-    String last = deployed.lastNonComposeFormat().orElse(null);
+    String lastFormat = deployed.lastNonComposeFormat().orElse(null);
     if (declared.isPresent()) {
       // Skep 0.3.0 had this key too, and a stack deployed with it keeps that meaning.
       return declared.get() == FileFormat.COMPOSE
               && isDeployedWithoutLabel
-              && !FileFormat.STACK.id().equals(last)
-          ? new FormatChoice(FileFormat.EARLIER_COMPOSE, AS_DEPLOYED)
+              && !FileFormat.STACK.id().equals(lastFormat)
+          ? new FormatChoice(FileFormat.LEGACY_COMPOSE, AS_DEPLOYED)
           : new FormatChoice(declared.get(), FileFormat.KEY + " says so");
     }
     if (!isDeployedWithoutLabel) {
@@ -58,12 +58,12 @@ record FormatChoice(FileFormat format, String reason) {
     // Skep 0.3.0 chose by the files and recorded no format, so lastFormat is empty. If no
     // deployment is retained, it is null, and the services must confirm the guess.
     boolean isLegacy =
-        last == null
+        lastFormat == null
             ? FormatDetection.needsCompose(model) && hasLegacyTraits.getAsBoolean()
-            : last.isEmpty()
+            : lastFormat.isEmpty()
                 ? FormatDetection.needsCompose(model)
-                : last.equals(FileFormat.EARLIER_COMPOSE.id());
-    return new FormatChoice(isLegacy ? FileFormat.EARLIER_COMPOSE : FileFormat.STACK, AS_DEPLOYED);
+                : lastFormat.equals(FileFormat.LEGACY_COMPOSE.id());
+    return new FormatChoice(isLegacy ? FileFormat.LEGACY_COMPOSE : FileFormat.STACK, AS_DEPLOYED);
   }
 
   private static FormatChoice forNewStack(JsonNode model, boolean takesOver) {
@@ -73,7 +73,7 @@ record FormatChoice(FileFormat format, String reason) {
     if (takesOver) {
       return new FormatChoice(FileFormat.COMPOSE, "it takes over a project of Compose");
     }
-    if (FormatDetection.needsCompose(model) && !FormatDetection.isStackWithConditions(model)) {
+    if (FormatDetection.needsCompose(model) && !FormatDetection.isStackWithDependsOn(model)) {
       return new FormatChoice(FileFormat.COMPOSE, "only Compose takes it");
     }
     return FormatDetection.swarmEvidence(model)

@@ -114,7 +114,7 @@ public final class FormatDetection {
    * Whether the file is written for Swarm, and its only Compose feature is conditions in {@code
    * depends_on}, which Skep honours in stack files too.
    */
-  static boolean isStackWithConditions(JsonNode model) {
+  static boolean isStackWithDependsOn(JsonNode model) {
     return hasConditions(model)
         && !hasNonStackKeys(model)
         && composeEvidence(model).isEmpty()

@@ -31,7 +31,7 @@ final class HostPinning {
       if (networks.isTiedToHost(service)) {
         mergeGroups(service.key(), service.key());
       }
-      for (Sharing.Reference each : new Sharing(project).references(service)) {
+      for (SharedNamespaces.Reference each : new SharedNamespaces(project).references(service)) {
         mergeGroups(service.key(), services.has(each.service()) ? each.service() : service.key());
       }
     }
@@ -56,7 +56,7 @@ final class HostPinning {
         && all.isEmpty()
         && service.get("labels").mapping().keySet().stream()
             .anyMatch(it -> it.startsWith("traefik."))) {
-      service.get("labels").report(KnownDifference.PROXY_NODE);
+      service.get("labels").report(KnownDifference.TRAEFIK_ON_SEVERAL_NODES);
     }
     if (group == null
         || all.stream().anyMatch(HostPinning::namesNode)

@@ -19,7 +19,7 @@ final class HostWarnings {
   static void checkHostNetwork(Value service) {
     if (service.get("volumes").items().stream()
         .anyMatch(mount -> mount.get("source").text().endsWith("/docker.sock"))) {
-      service.get("network_mode").report(KnownDifference.HOST_PROXY);
+      service.get("network_mode").report(KnownDifference.PROXY_IN_HOST_NETWORK);
     }
   }
 }

@@ -38,13 +38,14 @@ final class Https {
   List<NetworkAttachment> read(
       Value service, Map<String, String> labels, List<NetworkAttachment> networks) {
     service.keys().stream()
-        .filter(name -> name.startsWith("x-") && !name.equals(TraefikRouters.KEY))
-        .filter(name -> Spelling.suggest(name, Set.of(TraefikRouters.KEY)).isPresent())
-        .forEach(name -> service.get(name).ignore("did you mean " + TraefikRouters.KEY + "?"));
-    if (!service.has(TraefikRouters.KEY)) {
+        .filter(name -> name.startsWith("x-") && !name.equals(TraefikRouters.COMPOSE_KEY))
+        .filter(name -> Spelling.suggest(name, Set.of(TraefikRouters.COMPOSE_KEY)).isPresent())
+        .forEach(
+            name -> service.get(name).ignore("did you mean " + TraefikRouters.COMPOSE_KEY + "?"));
+    if (!service.has(TraefikRouters.COMPOSE_KEY)) {
       return networks;
     }
-    Value key = service.get(TraefikRouters.KEY);
+    Value key = service.get(TraefikRouters.COMPOSE_KEY);
     List<String> entries =
         (key.isList() ? key.texts() : List.of(key.text()))
             .stream()
@@ -57,19 +58,20 @@ final class Https {
     }
     boolean hasVirtualIp = !service.get("deploy").get("endpoint_mode").text().equals("dnsrr");
     entries.forEach(entry -> addLabels(service, entry, hasVirtualIp, labels));
-    if (networks.stream().anyMatch(each -> TraefikRouters.NETWORK.equals(each.target()))) {
+    if (networks.stream().anyMatch(each -> TraefikRouters.PROXY_NETWORK.equals(each.target()))) {
       return networks;
     }
     requireProxy(service, key);
     return Stream.concat(
-            networks.stream(), Stream.of(new NetworkAttachment(TraefikRouters.NETWORK, null, null)))
+            networks.stream(),
+            Stream.of(new NetworkAttachment(TraefikRouters.PROXY_NETWORK, null, null)))
         .sorted(Comparator.comparing(NetworkAttachment::target))
         .toList();
   }
 
   private void addLabels(
       Value service, String entry, boolean hasVirtualIp, Map<String, String> labels) {
-    Value key = service.get(TraefikRouters.KEY);
+    Value key = service.get(TraefikRouters.COMPOSE_KEY);
     Matcher parts = ENTRY.matcher(entry);
     String domain = parts.matches() ? domain(parts.group(1)) : "";
     int port = domain.isEmpty() ? 0 : Integer.parseInt(parts.group(2));
@@ -99,12 +101,12 @@ final class Https {
   private void requireProxy(Value service, Value key) {
     SwarmFacts swarm = project.deployed().swarm();
     if (!swarm.features().test(Feature.HTTPS_KEY)) {
-      key.refuse("an upgraded swarm; " + Feature.HTTPS_KEY.refusal().message());
+      key.refuse("an upgraded swarm; " + Feature.HTTPS_KEY.unsupportedRejection().message());
     } else if (!service.get("network_mode").isBlank()) {
       key.refuse("no network_mode beside it, as the proxy reaches the service in its network");
-    } else if (!swarm.hasNetwork().test(TraefikRouters.NETWORK)
+    } else if (!swarm.hasNetwork().test(TraefikRouters.PROXY_NETWORK)
         && project.model().get("networks").entries().stream()
-            .noneMatch(each -> each.get("name").text().equals(TraefikRouters.NETWORK))) {
+            .noneMatch(each -> each.get("name").text().equals(TraefikRouters.PROXY_NETWORK))) {
       key.refuse(
           "the swarm has no proxy", "one in the network proxy; skep setup --email ADDRESS adds it");
     }

@@ -114,15 +114,15 @@ public enum KnownDifference {
       warned("services.networks.ipv4_address"),
       "in an overlay network",
       "the host cannot reach this address; publish the port on 127.0.0.1, or use an external network from docker network create"),
-  GATEWAY(
+  GATEWAY_NOT_ON_HOST(
       warned("networks.ipam.config.gateway"),
       "",
       "the host lacks this address; use extra_hosts: host.docker.internal:host-gateway, or an external network from docker network create"),
-  HOST_PROXY(
+  PROXY_IN_HOST_NETWORK(
       warned("services.network_mode"),
       "with host, beside a mount of docker.sock",
       "the service cannot reach the addresses of other containers of stacks; let it join their networks and publish its ports"),
-  PROXY_NODE(
+  TRAEFIK_ON_SEVERAL_NODES(
       warned("services.labels"),
       "of Traefik, on several nodes",
       "its Docker provider sees only its own node; set x-skep-format: compose and constrain the service to that node"),
@@ -166,7 +166,7 @@ public enum KnownDifference {
       "container.NetworkSettings.Networks.*.IPv6Gateway",
       "container.NetworkSettings.Networks.*.IPPrefixLen",
       "container.NetworkSettings.Networks.*.IPAMConfig.IPv4Address=<address>"),
-  WAY_OUT(
+  EXTERNAL_ACCESS(
       silent(""),
       "external access",
       "a separate bridge provides it, except in internal networks, so a container has one more interface",
@@ -179,7 +179,7 @@ public enum KnownDifference {
       "container.NetworkSettings.Networks.*.Aliases",
       "container.NetworkSettings.Networks.*.DNSNames",
       "container.NetworkSettings.Networks.*.Links"),
-  MORE_NAMES(
+  EXTRA_DNS_NAMES(
       silent(""),
       "names of services",
       "all containers can resolve the alias of a link, and a service that has exited keeps its names"),
@@ -218,7 +218,7 @@ public enum KnownDifference {
       "names of images",
       "they always have a tag, and a build has a tag of its own",
       "container.Config.Image"),
-  SPELLED_DEFAULTS(
+  EXPLICIT_DEFAULTS(
       silent(""),
       "defaults",
       "a container is created as by Swarm, without attached output and with the default isolation spelled out. That has no effect",
@@ -276,7 +276,7 @@ public enum KnownDifference {
       "",
       "the volume gets these labels, which Compose gives only to the mount",
       "volume.Labels.*"),
-  PAYLOAD_COPIES(
+  SECRET_COPIES(
       silent("services.secrets services.configs"),
       "",
       "they are read-only copies in memory, by default readable by every user in the container. A change of the file takes effect with the next deployment",

@@ -34,9 +34,9 @@ final class Mounts {
     List<Mount> mounts = new ArrayList<>();
     service.get("volumes").items().forEach(volume -> add(mounts, mount(volume), volume));
     // For secrets and configs.
-    Payloads.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
+    SecretsAndConfigs.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
     warnOfAnonymous(service);
-    if (project.honours(service.get("tmpfs"))) {
+    if (project.honoursElseWarns(service.get("tmpfs"))) {
       service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));
     }
     Value size = service.get("shm_size");
@@ -53,7 +53,7 @@ final class Mounts {
   void skipUnused() {
     project.model().get("volumes").entries().stream()
         .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.isCluster(volume))
-        .forEach(Value::skipUnused);
+        .forEach(Value::markUnused);
   }
 
   /**
@@ -135,7 +135,7 @@ final class Mounts {
             ? new ImageOptions(options.get("subpath").textOrNull())
             : null,
         type.equals("tmpfs") && options.isSet()
-            ? new TmpfsOptions(options.get("size").bytes(), options.get("mode").mode(), null)
+            ? new TmpfsOptions(options.get("size").bytes(), options.get("mode").fileMode(), null)
             : null,
         type.equals("cluster") ? new ClusterOptions() : null);
   }
@@ -151,7 +151,7 @@ final class Mounts {
     LogDriver driver =
         new LogDriver(
             declared.get("driver").textOrNull(),
-            Omitted.ifEmpty(declared.get("driver_opts").mapping()));
+            Omitted.nullIfEmpty(declared.get("driver_opts").mapping()));
     boolean external = declared.get("external").flag();
     return new VolumeOptions(
         options.get("nocopy").flag(),
@@ -193,7 +193,7 @@ final class Mounts {
       if (option.startsWith("size=")) {
         size = item.bytes(option.substring("size=".length()));
       } else if (option.startsWith("mode=")) {
-        mode = item.mode(option.substring("mode=".length()));
+        mode = item.fileMode(option.substring("mode=".length()));
       } else if (project.usesV05Rules() && TmpfsOptions.isExtendedOption(option)) {
         extraOptions.add(List.of(option.split("=", 2)));
       } else if (!option.matches("|r[ow]|exec|noexec|nosuid|nodev")) {
@@ -203,7 +203,7 @@ final class Mounts {
     return tmpfs(
         parts[0],
         options.contains("ro"),
-        new TmpfsOptions(size, mode, Omitted.ifEmpty(extraOptions)));
+        new TmpfsOptions(size, mode, Omitted.nullIfEmpty(extraOptions)));
   }
 
   private static Mount tmpfs(String target, boolean readOnly, TmpfsOptions options) {

@@ -52,7 +52,7 @@ final class NetworkDeclarations {
     boolean canDerive =
         declarations.get(network).get("enable_ipv6").flag()
             && pools.stream().anyMatch(pool -> contains(pool, ipv4.text()))
-            && pools.stream().allMatch(pool -> StrictAddresses.isBlock(pool.get("subnet").text()));
+            && pools.stream().allMatch(pool -> StrictAddresses.isCidr(pool.get("subnet").text()));
     String derived =
         canDerive
             ? DualStack.ipv6(pools.stream().map(pool -> pool(network, pool)).toList(), ipv4.text())
@@ -77,7 +77,7 @@ final class NetworkDeclarations {
   List<NetworkRequest> requests(Set<String> used) {
     declarations.entries().stream()
         .filter(network -> !used.contains(network.key()))
-        .forEach(Value::skipUnused);
+        .forEach(Value::markUnused);
     Map<String, NetworkRequest> requests = new TreeMap<>();
     for (String key : used) {
       Value network = declarations.get(key);
@@ -103,7 +103,7 @@ final class NetworkDeclarations {
       network.get("ipam").get("config").items().stream()
           .map(pool -> pool.get("gateway"))
           .filter(Value::isSet)
-          .forEach(gateway -> gateway.report(KnownDifference.GATEWAY));
+          .forEach(gateway -> gateway.report(KnownDifference.GATEWAY_NOT_ON_HOST));
     }
     // Scope, ingress, checkDuplicate, configOnly and configFrom stay unset.
     return new NetworkRequest(
@@ -116,7 +116,7 @@ final class NetworkDeclarations {
         network.get("attachable").flag() || project.isCompose(),
         false,
         network.get("enable_ipv6").flag(),
-        Omitted.ifEmpty(options(network.get("driver_opts"))),
+        Omitted.nullIfEmpty(options(network.get("driver_opts"))),
         project.labels(network),
         false,
         false,
@@ -163,7 +163,7 @@ final class NetworkDeclarations {
     Map<String, String> options = ipam.get("options").mapping();
     return driver.isEmpty() && pools.isEmpty() && options.isEmpty()
         ? null
-        : new NetworkRequest.Ipam(driver, Omitted.ifEmpty(options), Omitted.ifEmpty(pools));
+        : new NetworkRequest.Ipam(driver, Omitted.nullIfEmpty(options), Omitted.nullIfEmpty(pools));
   }
 
   private IpamPool pool(String network, Value pool) {
@@ -180,6 +180,6 @@ final class NetworkDeclarations {
         pool.get("subnet").textOrNull(),
         pool.get("ip_range").textOrNull(),
         pool.get("gateway").textOrNull(),
-        Omitted.ifEmpty(reserved));
+        Omitted.nullIfEmpty(reserved));
   }
 }

@@ -33,7 +33,7 @@ final class Networks {
   }
 
   /** Returns a service's swarm networks, and adds its host-local ones to the options. */
-  List<NetworkAttachment> attachments(Value service, Options options) {
+  List<NetworkAttachment> attachments(Value service, ContainerOptionLabels options) {
     Value mode = service.get("network_mode");
     if (!mode.text().isEmpty() && project.isCompose()) {
       return forNetworkMode(service, mode, options);
@@ -42,7 +42,7 @@ final class Networks {
       mode.refuse("--read-as compose; otherwise the service would join the stack's networks");
     } else if (!mode.isBlank() && !mode.text().equals("host")) {
       mode.ignore("the service joins the networks of the stack; --read-as compose honours it");
-    } else if (project.honours(mode)) {
+    } else if (project.honoursElseWarns(mode)) {
       requireNoNetworks(service, mode);
       return List.of(new NetworkAttachment("host", null, null));
     }
@@ -73,7 +73,8 @@ final class Networks {
         && project.deployed().services().containsKey(project.serviceName(service.key()));
   }
 
-  private List<NetworkAttachment> forNetworkMode(Value service, Value mode, Options options) {
+  private List<NetworkAttachment> forNetworkMode(
+      Value service, Value mode, ContainerOptionLabels options) {
     requireNoNetworks(service, mode);
     String name = mode.text().equals("default") ? "bridge" : mode.text();
     if (name.equals("host")) {
@@ -106,7 +107,8 @@ final class Networks {
     return joined.isEmpty() ? List.of(service.get("networks").get("default")) : joined;
   }
 
-  private Stream<NetworkAttachment> attachment(Value service, Value network, Options options) {
+  private Stream<NetworkAttachment> attachment(
+      Value service, Value network, ContainerOptionLabels options) {
     String key = network.key();
     used.add(key);
     String name =
@@ -137,10 +139,12 @@ final class Networks {
     }
     return Stream.of(
         new NetworkAttachment(
-            name, Omitted.ifEmpty(names), Omitted.ifEmpty(network.get("driver_opts").mapping())));
+            name,
+            Omitted.nullIfEmpty(names),
+            Omitted.nullIfEmpty(network.get("driver_opts").mapping())));
   }
 
-  private void setFixedAddress(Value service, Value network, Options options) {
+  private void setFixedAddress(Value service, Value network, ContainerOptionLabels options) {
     Value address = network.get("ipv4_address");
     Value deploy = service.get("deploy");
     if (Math.max(deploy.get("replicas").count(), service.get("scale").count()) > 1
@@ -194,7 +198,7 @@ final class Networks {
       ports.ignoreHarmless("Compose publishes no ports with this network_mode");
       return false;
     }
-    if (mode.isEmpty() && project.hasComposeSemantics(service) && isInternalOnly(service)) {
+    if (mode.isEmpty() && project.followsComposeRules(service) && isInternalOnly(service)) {
       ports.ignore("Compose publishes no ports of a service that has only internal networks");
       return false;
     }

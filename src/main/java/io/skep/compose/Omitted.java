@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 final class Omitted {
   private Omitted() {}
 
-  static <T> @Nullable List<T> ifEmpty(List<T> list) {
+  static <T> @Nullable List<T> nullIfEmpty(List<T> list) {
     return list.isEmpty() ? null : list;
   }
 
-  static @Nullable Map<String, String> ifEmpty(Map<String, String> map) {
+  static @Nullable Map<String, String> nullIfEmpty(Map<String, String> map) {
     return map.isEmpty() ? null : map;
   }
 }

@@ -6,7 +6,7 @@ public final class PayloadFile {
   public static final String EXECUTABLE = "x-skep-executable";
 
   /** Why the content was not sent, such as "is empty"; set if a swarm cannot store the file. */
-  public static final String UNSENT = "x-skep-unsent";
+  public static final String UNSENT_REASON = "x-skep-unsent";
 
   private PayloadFile() {}
 }

@@ -45,7 +45,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
    * Whether a service follows Compose for restarts, health checks and templates. A service with
    * rolling updates, another mode, or deploy labels for automation follows Swarm instead.
    */
-  boolean hasComposeSemantics(Value service) {
+  boolean followsComposeRules(Value service) {
     Value deploy = service.get("deploy");
     return isCompose()
         && deploy.get("mode").text().matches("|replicated")
@@ -55,9 +55,9 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Whether a service is evidently written for a swarm. */
-  boolean isForSwarm(Value service) {
+  boolean isWrittenForSwarm(Value service) {
     Value deploy = service.get("deploy");
-    return !hasComposeSemantics(service)
+    return !followsComposeRules(service)
         || deploy.get("replicas").isSet()
         || !deploy.get("placement").isBlank();
   }
@@ -112,7 +112,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Whether to honour a key that {@code docker stack deploy} ignores; warns if not. */
-  boolean honours(Value value) {
+  boolean honoursElseWarns(Value value) {
     if (format == FileFormat.STACK && !value.isBlank()) {
       value.ignore("docker stack deploy does the same; --read-as compose honours it");
     }

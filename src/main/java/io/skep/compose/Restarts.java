@@ -25,12 +25,12 @@ final class Restarts {
           policy.get("max_attempts").ifSet(Value::count),
           policy.get("window").ifSet(Value::nanos));
     }
-    if (restart.text().isEmpty() && !mustComplete && project.hasComposeSemantics(service)) {
+    if (restart.text().isEmpty() && !mustComplete && project.followsComposeRules(service)) {
       return defaultPolicy(
           looksLikeServer(service) || dependencies.mustBeHealthy(service), restart);
     }
     return switch (restart.text()) {
-      case "", "no" -> mustComplete || project.honours(restart) ? NEVER : null;
+      case "", "no" -> mustComplete || project.honoursElseWarns(restart) ? NEVER : null;
       case "always", "unless-stopped" -> {
         if (mustComplete) {
           restart.ignore("another service waits for this one to complete");

@@ -24,7 +24,8 @@ final class Scheduling {
 
   private Scheduling() {}
 
-  static ResourceRequirements resources(Project project, Value service, Options options) {
+  static ResourceRequirements resources(
+      Project project, Value service, ContainerOptionLabels options) {
     Value resources = service.get("deploy").get("resources");
     ResourceLimits limits = limits(service, resources.get("limits"));
     Resources reserved = reservations(service, resources.get("reservations"));
@@ -55,7 +56,7 @@ final class Scheduling {
     return !project.usesV05Rules()
         // the swarm still has the older default, under which reservations count
         || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
-        || project.isForSwarm(service)
+        || project.isWrittenForSwarm(service)
         || project
             .deployedSpec(service)
             .map(ServiceSpec::taskTemplate)
@@ -107,7 +108,8 @@ final class Scheduling {
             .map(each -> new GenericResource(null, each))
             .toList();
     return reserved.isSet() || memory.isSet()
-        ? new Resources(nanoCpus(reserved.get("cpus")), memory.bytes(), Omitted.ifEmpty(generic))
+        ? new Resources(
+            nanoCpus(reserved.get("cpus")), memory.bytes(), Omitted.nullIfEmpty(generic))
         : null;
   }
 
@@ -122,8 +124,8 @@ final class Scheduling {
             .map(item -> new PlacementPreference(new SpreadOver(item.get("spread").text())))
             .toList();
     return new Placement(
-        Omitted.ifEmpty(constraints),
-        Omitted.ifEmpty(preferences),
+        Omitted.nullIfEmpty(constraints),
+        Omitted.nullIfEmpty(preferences),
         placement.get("max_replicas_per_node").count(),
         service.get("platform").ifSet(Scheduling::platforms));
   }

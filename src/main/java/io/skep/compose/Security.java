@@ -36,9 +36,10 @@ final class Security {
             .toList();
   }
 
-  static Privileges privileges(Project project, Value service, Options containerOptions) {
+  static Privileges privileges(
+      Project project, Value service, ContainerOptionLabels containerOptions) {
     List<String> options = new ArrayList<>();
-    if (project.honours(service.get("security_opt"))) {
+    if (project.honoursElseWarns(service.get("security_opt"))) {
       for (Value item : service.get("security_opt").items()) {
         String option = item.text().replaceFirst("[=:]", ":");
         if (SUPPORTED.matcher(option).matches()) {

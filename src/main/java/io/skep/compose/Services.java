@@ -61,15 +61,15 @@ final class Services {
 
   private ServiceSpec spec(Value service, Dependencies dependencies) {
     // Compose has already applied these keys, but still prints them.
-    service.get("profiles").skip();
-    service.get("label_file").skip();
+    service.get("profiles").markHandled();
+    service.get("label_file").markHandled();
     if (project.serviceName(service.key()).length()
         < project.withStackPrefix(service.key()).length()) {
       service.report(KnownDifference.LONG_NAME); // the name had to be shortened
     }
     Value deploy = service.get("deploy");
     Map<String, String> labels = project.labels(deploy);
-    labels.put(StackSpec.IMAGE, image(service));
+    labels.put(StackSpec.IMAGE_LABEL, image(service));
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.id());
     }
@@ -80,7 +80,8 @@ final class Services {
     }
     List<PortConfig> published =
         networks.publishesPorts(service) ? ports.read(service, labels) : List.of();
-    Options options = new Options(); // keys that a Swarm spec has no field for
+    ContainerOptionLabels options =
+        new ContainerOptionLabels(); // keys that a Swarm spec has no field for
     List<NetworkAttachment> attachments =
         https.read(service, labels, networks.attachments(service, options));
     ResourceRequirements resources = Scheduling.resources(project, service, options);
@@ -92,7 +93,7 @@ final class Services {
             resources,
             Restarts.read(project, service, dependencies),
             Scheduling.placement(service, hostPinning.constraints(service)),
-            Omitted.ifEmpty(attachments),
+            Omitted.nullIfEmpty(attachments),
             service.get("logging").ifSet(Services::logDriver),
             0,
             null);
@@ -105,19 +106,19 @@ final class Services {
         deploy.get("rollback_config").ifSet(Services::updateConfig),
         null,
         new EndpointSpec(
-            deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.ifEmpty(published)));
+            deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.nullIfEmpty(published)));
   }
 
   /** Returns the image name. After --build, x-skep-images names the node that built it. */
   private String image(Value service) {
     Value build = service.get("build");
-    build.skip();
+    build.markHandled();
     if (!build.isSet()) {
       return Containers.imageReference(
           service.get("image").required("an image that the nodes can pull"));
     }
     Value images = project.model().get("x-skep-images");
-    images.skip();
+    images.markHandled();
     if (!images.has("node")) {
       build.report(KnownDifference.BUILD);
     }
@@ -126,7 +127,7 @@ final class Services {
 
   private static LogDriver logDriver(Value logging) {
     return new LogDriver(
-        logging.get("driver").textOrNull(), Omitted.ifEmpty(logging.get("options").mapping()));
+        logging.get("driver").textOrNull(), Omitted.nullIfEmpty(logging.get("options").mapping()));
   }
 
   private static ServiceMode mode(Value service, boolean mustComplete) {

@@ -34,7 +34,7 @@ public record SwarmFacts(
     ports = Set.copyOf(ports);
   }
 
-  boolean readsAsCompose() {
-    return defaults.test(Default.COMPOSE_READING);
+  boolean defaultsToCompose() {
+    return defaults.test(Default.COMPOSE_SEMANTICS);
   }
 }

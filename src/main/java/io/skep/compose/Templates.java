@@ -20,7 +20,7 @@ record Templates(Project project, Value service) {
       return text;
     }
     boolean isSwarmTemplate = FormatDetection.hasSwarmTemplate(text);
-    if (!project.isCompose() || (isSwarmTemplate && project.isForSwarm(service))) {
+    if (!project.isCompose() || (isSwarmTemplate && project.isWrittenForSwarm(service))) {
       if (!isSwarmTemplate && !text.contains(ESCAPED_BRACES)) {
         origin.warn(
             "{{ begins a template of Swarm; to keep it, write %s or use --read-as compose"

@@ -69,7 +69,7 @@ final class UnsupportedKeys {
       value.refuse(
           "unknown key", Spelling.suggest(key, knownKeys).orElse("a key that Skep supports"));
     } else if (value.isBlank()) {
-      value.skip();
+      value.markHandled();
     } else if (isComposeOnly) {
       reportInStack(value);
     } else if (difference == null) {

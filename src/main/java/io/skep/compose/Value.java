@@ -205,11 +205,11 @@ final class Value {
   }
 
   /** Parses file permissions, which Docker's tools print as a number or as octal text. */
-  long mode() {
-    return json.isTextual() ? mode(json.asText()) : number(0, 0xffff_ffffL);
+  long fileMode() {
+    return json.isTextual() ? fileMode(json.asText()) : number(0, 0xffff_ffffL);
   }
 
-  long mode(String octal) {
+  long fileMode(String octal) {
     return expect(octal.matches("(0o)?[0-7]{1,10}"), "an octal mode such as 0440")
         ? Long.parseLong(octal.replace("o", ""), 8)
         : 0;
@@ -220,7 +220,7 @@ final class Value {
   }
 
   void refuse(String found, String expected) {
-    skip();
+    markHandled();
     findings.refuse(path, found + " (expected: " + expected + ")");
   }
 
@@ -236,7 +236,7 @@ final class Value {
       case IGNORED -> ignore(difference.text());
       case HARMLESS -> ignoreHarmless(difference.text());
       case WARNED -> warn(difference.text());
-      case SILENT -> skip();
+      case SILENT -> markHandled();
     }
   }
 
@@ -261,20 +261,20 @@ final class Value {
   }
 
   private void ignore(String reason, Consumer<String> report) {
-    skip();
+    markHandled();
     if (isSet()) {
       report.accept((isMapping() ? "" : describe() + " is ") + "ignored: " + reason);
     }
   }
 
   /** Prevents the keys below this value from being reported as unread. */
-  void skip() {
+  void markHandled() {
     skipped = true;
   }
 
-  void skipUnused() {
+  void markUnused() {
     expect(isMapping(), "a mapping");
-    skip();
+    markHandled();
   }
 
   /** Whether the value is absent, null, false or empty. */

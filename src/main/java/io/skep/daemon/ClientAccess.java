@@ -12,7 +12,7 @@ import io.skep.api.data.VolumeSurveys;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.exec.TerminalRoutes;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiServer;
 import io.skep.api.http.ListenAddress;
@@ -35,12 +35,12 @@ import io.skep.audit.record.RequestLog;
 import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.settings.Settings;
-import io.skep.daemon.swarm.RecordsToLeader;
+import io.skep.daemon.swarm.AuditRecordSender;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.node.DataDirectory;
 import io.skep.state.LiveView;
-import io.skep.timer.SteadyClock;
+import io.skep.timer.MonotonicClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,39 +49,40 @@ import java.util.concurrent.Executor;
 
 /**
  * Wires up client access to the API: authentication, access control, the request log, the
- * dashboard, and proxying to other nodes' engines. A {@link Gate} forwards requests to the leader.
+ * dashboard, and proxying to other nodes' engines. A {@link ManagerGate} forwards requests to the
+ * leader.
  */
 final class ClientAccess {
   private final SwarmHost host;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Settings settings;
-  private final Sessions sessions = new Sessions(new SteadyClock());
+  private final Sessions sessions = new Sessions(new MonotonicClock());
   private final Identities identities;
-  private final TaskProxy tasks;
-  private final EngineProxy engine;
+  private final TaskProxy taskProxy;
+  private final EngineProxy engineProxy;
   private final RequestLog requestLog;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
 
-  ClientAccess(SwarmHost host, EngineProxy engine, DataDirectory data, Settings settings) {
+  ClientAccess(SwarmHost host, EngineProxy engineProxy, DataDirectory data, Settings settings) {
     this.host = host;
-    this.gate = new Gate(host);
+    this.gate = new ManagerGate(host);
     this.settings = settings;
-    this.engine = engine;
+    this.engineProxy = engineProxy;
     this.requestLog =
         new RequestLog(
-            data.swarm(),
+            data.swarmDir(),
             host::nodeId,
-            new RecordsToLeader(host),
-            new SteadyClock(),
+            new AuditRecordSender(host),
+            new MonotonicClock(),
             RequestLog.MAX_SPOOL_BYTES);
-    this.identities = new Identities(host, sessions, data.swarm().resolve("access.enabled"));
-    this.tasks =
-        new TaskProxy(new NodeEngines(host, engine, node -> tunnels(host).open(gate, node)));
+    this.identities = new Identities(host, sessions, data.swarmDir().resolve("access.enabled"));
+    this.taskProxy =
+        new TaskProxy(new NodeEngines(host, engineProxy, node -> tunnels(host).open(gate, node)));
   }
 
   /** Adds the routes that the leader serves to other managers. */
   static void addInternal(Router.Builder routes, SwarmHost host) {
-    Gate gate = new Gate(host);
+    ManagerGate gate = new ManagerGate(host);
     new AccessLog(gate).addTo(routes);
     new AccessRoutes(gate).addInternal(routes);
     routes.post(
@@ -90,10 +91,10 @@ final class ClientAccess {
     new NodeInventories(gate).addTo(routes);
     new VolumeSurveys(gate).addTo(routes);
     ImageQueries.addTo(routes, gate);
-    new RunLeaderRequests(gate, host::leases).addTo(routes);
+    new RunLeaderRequests(gate, host::runLeases).addTo(routes);
   }
 
-  private static UsageQueries usageQueries(Gate gate, SwarmHost host) {
+  private static UsageQueries usageQueries(ManagerGate gate, SwarmHost host) {
     return new UsageQueries(gate, () -> manager(host).agentQuestions());
   }
 
@@ -102,15 +103,16 @@ final class ClientAccess {
   }
 
   private static SwarmManager manager(SwarmHost host) {
-    return host.membership()
+    return host.runningNode()
         .flatMap(SwarmNode::manager)
-        .orElseThrow(() -> new ApiException(503, Gate.NO_MANAGER));
+        .orElseThrow(() -> new ApiException(503, ManagerGate.NO_MANAGER));
   }
 
   void addTo(Router.Builder routes, Executor threads) {
     new AccessRoutes(gate).addReadRoutes(routes, identities);
-    new TerminalRoutes(tasks, threads).addTo(routes);
-    new RunRoutes(gate, new RunLeaderRequests(gate, host::leases), tasks.engines()).addTo(routes);
+    new TerminalRoutes(taskProxy, threads).addTo(routes);
+    new RunRoutes(gate, new RunLeaderRequests(gate, host::runLeases), taskProxy.engines())
+        .addTo(routes);
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new TimelineRoute(gate).addTo(routes);
@@ -130,7 +132,11 @@ final class ClientAccess {
 
   RequestFilter filter() {
     return new RecordingFilter(
-        new AccessControl(host, identities, tasks, engine), requestLog, host, engine, sessions);
+        new AccessControl(host, identities, taskProxy, engineProxy),
+        requestLog,
+        host,
+        engineProxy,
+        sessions);
   }
 
   RequestLog requestLog() {
@@ -142,10 +148,10 @@ final class ClientAccess {
   }
 
   NodeEngines engines() {
-    return tasks.engines();
+    return taskProxy.engines();
   }
 
-  void follow(LiveView live) {
+  void watchPolicy(LiveView live) {
     identities.watchPolicy(live);
   }
 

@@ -50,7 +50,7 @@ final class ConfigCommand {
       if (settings.findings().stream().anyMatch(Finding::isError)) {
         return 1;
       }
-      Map<String, String> changed = settings.changed();
+      Map<String, String> changed = settings.nonDefaults();
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
         out.println(PlainJson.MAPPER.writeValueAsString(changed));

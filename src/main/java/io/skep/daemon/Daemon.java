@@ -3,15 +3,15 @@ package io.skep.daemon;
 import com.typesafe.config.Config;
 import io.skep.agent.docker.SecretPlugins;
 import io.skep.agent.image.ImageCleanup;
-import io.skep.api.NativeRoutes;
+import io.skep.api.SkepApiRoutes;
 import io.skep.api.SwarmApi;
-import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.audit.ProofRoutes;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.backup.BackupRoute;
 import io.skep.api.compose.ProjectNetworks;
-import io.skep.api.data.SocketGate;
+import io.skep.api.data.VolumeGuard;
 import io.skep.api.event.LoggedSwarmEvents;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.exec.TaskStatistics;
@@ -27,9 +27,9 @@ import io.skep.api.http.Router;
 import io.skep.api.network.AttachableContainers;
 import io.skep.api.network.ContainerNetworkIds;
 import io.skep.api.network.NetworkRoutes;
-import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
 import io.skep.api.proxy.LocalVolumeRequests;
+import io.skep.api.proxy.OldEngineRoutes;
 import io.skep.api.proxy.RegistryLookup;
 import io.skep.api.swarm.SwarmInfoSection;
 import io.skep.api.system.SystemRoutes;
@@ -42,7 +42,7 @@ import io.skep.daemon.memory.MemoryRelease;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.socket.ActivatedSocket;
 import io.skep.daemon.socket.MountedSockets;
-import io.skep.daemon.swarm.CleanupConnection;
+import io.skep.daemon.swarm.ImageCleanupClient;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.daemon.swarm.SwarmNode;
 import io.skep.daemon.warmup.jit.JoinWarmup;
@@ -199,18 +199,19 @@ public final class Daemon implements AutoCloseable {
     started.push(host);
     EngineProxy engineProxy = EngineProxy.at(options.engine(), host.logins());
     Metrics metrics =
-        new Metrics(new DaemonMetrics(host::membership, options.settings(), host.backups()));
+        new Metrics(new DaemonMetrics(host::runningNode, options.settings(), host.backups()));
     ClientAccess clients = new ClientAccess(host, engineProxy, data, options.settings());
     host.onSwarmEntered(() -> onSwarmEntered.run());
     host.setLeaderDependencies(leaderDependencies(metrics, engineProxy, clients.engines()));
     host.onManagerStarted(
         manager -> {
           manager.system().journal().setLatencyListener(metrics::recordJournalWrite);
-          clients.follow(manager.system().view());
+          clients.watchPolicy(manager.system().view());
         });
     MountedSockets sockets =
-        new MountedSockets(options.hosts(), engineProxy, clients.identities(), host::defaults);
-    routes = metrics.timed(routes(host, engineProxy, metrics, clients, sockets));
+        new MountedSockets(
+            options.hosts(), engineProxy, clients.identities(), host::defaultsVersion);
+    routes = metrics.withTiming(routes(host, engineProxy, metrics, clients, sockets));
     host.setForwardedApi(
         new ForwardedApi(
             forwardedRoutes(host, engineProxy, options.settings().idempotencyKeyTtl()),
@@ -225,19 +226,20 @@ public final class Daemon implements AutoCloseable {
     host.restore(); // before the API opens, or clients would see no swarm
     started.push(clients.requestLog());
     clients.requestLog().resume();
-    cleanup = CleanupConnection.start(options, host, clients.requestLog(), clock);
+    cleanup = ImageCleanupClient.start(options, host, clients.requestLog(), clock);
     cleanup.ifPresent(started::push);
-    sockets.serveBy(listen(system, engineProxy, clients));
-    NoContextsMarker.start(system, options.hosts(), host::defaults);
+    sockets.serveWith(listen(system, engineProxy, clients));
+    NoContextsMarker.start(system, options.hosts(), host::defaultsVersion);
     started.push(
         WarmupRunner.start( // JIT warm-up
             () -> manager(host),
             options.settings(),
             engineProxy,
             options.dataDir().resolve("practice")));
-    started.push(() -> manager(host).ifPresent(SwarmManager::handOver));
-    if (host.isPristine() && options.settings().warmupWrites() > 0) {
-      started.push(JoinWarmup.start(options.containers(), engineProxy, system, host::isPristine));
+    started.push(() -> manager(host).ifPresent(SwarmManager::handOverLeadership));
+    if (host.hasNoSwarmYet() && options.settings().warmupWrites() > 0) {
+      started.push(
+          JoinWarmup.start(options.taskEngine(), engineProxy, system, host::hasNoSwarmYet));
     }
     StartupCaches.createIfMissing().ifPresent(started::push);
     LOG.info("listening on {}", options.hosts());
@@ -264,7 +266,7 @@ public final class Daemon implements AutoCloseable {
         tracing.map(ViewListener.class::cast),
         Optional.of(sources),
         new SecretPlugins(
-            options.containers()::plugins,
+            options.taskEngine()::plugins,
             options.settings().all().getDuration("skep.secret-drivers.timeout")),
         new Leases(System::nanoTime),
         options.volumeDrivers(),
@@ -300,16 +302,16 @@ public final class Daemon implements AutoCloseable {
     Router.Builder networks = Router.builder();
     NetworkRoutes.add(networks, engineProxy, host);
     routes.include(networks.build(), new ProjectNetworks(host)::wrap);
-    SocketGate volumes = new SocketGate(engineProxy, host::data, host);
+    VolumeGuard volumes = new VolumeGuard(engineProxy, host::expectedVolumes, host);
     new VolumeRoutes(engineProxy, host, idempotencyKeyTtl).addTo(routes, volumes::guardRemove);
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
-    routes.get("/containers/{id}/json", sockets.wrapInspect(ids.inspection()));
+    routes.get("/containers/{id}/json", sockets.wrapInspect(ids.inspectHandler()));
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
     routes.post("/containers/{id}/start", volumes.guardStart(attachable::start));
     routes.post(
         "/containers/{id}/restart",
         volumes.guardStart(new LocalVolumeRequests(engineProxy)::forward));
-    DowngradedRoutes.add(
+    OldEngineRoutes.add(
         routes,
         engineProxy,
         listing -> sockets.wrapInspect(ids.translating(listing)),
@@ -318,11 +320,11 @@ public final class Daemon implements AutoCloseable {
                 options.engineIsLocal()
                     ? sockets.wrapCreate(attachable.withSwarmNetworks(creation))
                     : attachable.withSwarmNetworks(creation)),
-        volumes::sparedVolumes);
+        volumes::pruneExclusions);
     SwarmApi.addTo(routes, engineProxy, host, idempotencyKeyTtl);
     HealthVisibility visibility =
         new HealthVisibility(
-            () -> host.manager().map(swarm -> swarm.view().current()),
+            () -> host.activeSwarm().map(swarm -> swarm.view().current()),
             clients.identities()::rights);
     new HealthRoutes(
             health,
@@ -331,27 +333,28 @@ public final class Daemon implements AutoCloseable {
             () -> manager(host).map(manager -> manager.system().duties()).orElse(List.of()),
             visibility)
         .addTo(routes);
-    Executor readers = Executors.newVirtualThreadPerTaskExecutor();
-    NativeRoutes.add(routes, host, idempotencyKeyTtl, readers);
-    new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readers).addTo(routes);
-    new ProofRoutes(host, () -> manager(host).map(SwarmManager::tree), readers).addTo(routes);
-    Doctor doctor = new Doctor(options.settings().warnings(), options.dataDir(), readers);
+    Executor readExecutor = Executors.newVirtualThreadPerTaskExecutor();
+    SkepApiRoutes.add(routes, host, idempotencyKeyTtl, readExecutor);
+    new AuditRoutes(host, () -> manager(host).map(Daemon::audit), readExecutor).addTo(routes);
+    new ProofRoutes(host, () -> manager(host).map(SwarmManager::merkleTree), readExecutor)
+        .addTo(routes);
+    Doctor doctor = new Doctor(options.settings().warnings(), options.dataDir(), readExecutor);
     new DoctorRoute(
             doctor,
             health,
             host,
-            host::examined,
+            host::forHealthChecks,
             engineProxy,
             new SocketChecks(sockets.enginePaths()),
-            options.settings()::changed,
+            options.settings()::nonDefaults,
             visibility)
         .addTo(routes);
-    clients.addTo(routes, readers);
+    clients.addTo(routes, readExecutor);
     new BackupRoute(
             host,
             () -> manager(host).map(SwarmManager::backups),
             () -> host.backups().recordSuccess(Instant.now()),
-            readers)
+            readExecutor)
         .addTo(routes);
     new StatsRoutes(host, () -> manager(host).map(Daemon::audit)).addTo(routes);
     return routes.build();
@@ -363,24 +366,25 @@ public final class Daemon implements AutoCloseable {
     Router.Builder routes = Router.builder();
     ClientAccess.addInternal(routes, host);
     SwarmApi.addForwardedRoutes(routes, engineProxy, host, idempotencyKeyTtl);
-    NativeRoutes.add(routes, host, idempotencyKeyTtl, Executors.newVirtualThreadPerTaskExecutor());
+    SkepApiRoutes.add(routes, host, idempotencyKeyTtl, Executors.newVirtualThreadPerTaskExecutor());
     return routes.build();
   }
 
   /** Returns the current error of each unhealthy component, by component name. */
   private Map<String, String> componentErrors(SwarmHost host, ClientAccess clients) {
-    Map<String, String> errors = new TreeMap<>(ComponentHealth.of(host.examined(), Instant.now()));
+    Map<String, String> errors =
+        new TreeMap<>(ComponentHealth.of(host.forHealthChecks(), Instant.now()));
     clients.requestLog().problem().ifPresent(message -> errors.put("records", message));
     cleanup.flatMap(ImageCleanup::problem).ifPresent(message -> errors.put("images", message));
     return errors;
   }
 
   private static Optional<SwarmManager> manager(SwarmHost host) {
-    return host.membership().flatMap(SwarmNode::manager);
+    return host.runningNode().flatMap(SwarmNode::manager);
   }
 
-  private static Audit audit(SwarmManager manager) {
-    return new Audit(
+  private static AuditSource audit(SwarmManager manager) {
+    return new AuditSource(
         manager.history(), manager.system().view(), manager.system().journal().log()::lastIndex);
   }
 
@@ -397,7 +401,7 @@ public final class Daemon implements AutoCloseable {
           ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter());
       started.push(server);
       clients.open(server);
-      ActivatedSocket.serveBy(server);
+      ActivatedSocket.serveWith(server);
       return server;
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);

@@ -31,7 +31,7 @@ final class DaemonMetrics implements MetricsSource {
   }
 
   @Override
-  public boolean nodesByState() {
+  public boolean countsNodesByState() {
     return nodesByState;
   }
 
@@ -52,12 +52,12 @@ final class DaemonMetrics implements MetricsSource {
     return new ManagerValues(
         view,
         system.journal().log().lastIndex(),
-        system.leads(),
-        system.managers().hasQuorum(),
-        system.managers().members(),
+        system.isActiveLeader(),
+        system.raftGroup().hasQuorum(),
+        system.raftGroup().members(),
         clockOffsets,
         manager.replayStatus(), // whether its in-memory state matches a replay of its log
-        manager.diskOutlook());
+        manager.diskForecast());
   }
 
   @Override

@@ -51,12 +51,12 @@ final class FormerLoggers {
     }
   }
 
-  private static Rename parseRename(List<String> packages, String name) {
+  private static Rename parseRename(List<String> fields, String name) {
     List<String> names = List.of(name.split("="));
     boolean isPackage = name.equals("*");
     return new Rename(
-        ROOT_PACKAGE + packages.get(0) + (isPackage ? "" : "." + names.getFirst()),
-        ROOT_PACKAGE + packages.get(1) + (isPackage ? "" : "." + names.getLast()));
+        ROOT_PACKAGE + fields.get(0) + (isPackage ? "" : "." + names.getFirst()),
+        ROOT_PACKAGE + fields.get(1) + (isPackage ? "" : "." + names.getLast()));
   }
 
   /** Applies one rename. The level on the nearest ancestor wins; on a tie, the current name's. */

@@ -63,7 +63,7 @@ final class JournalCommand {
     @Override
     public Integer call() throws IOException {
       JournalKind target = kind("--to", to);
-      if (!consent.allows(
+      if (!consent.confirm(
           "copy all events from %s to %s, and switch the swarm to it".formatted(from, to))) {
         return 0;
       }
@@ -92,9 +92,9 @@ final class JournalCommand {
       if (options.json()) {
         out.println(
             PlainJson.MAPPER.writeValueAsString(
-                Map.of("events", copied.events(), "root", copied.root().toString())));
+                Map.of("events", copied.lastIndex(), "root", copied.root().toString())));
       } else {
-        out.printf(Locale.ROOT, "%,d events copied and compared%n", copied.events());
+        out.printf(Locale.ROOT, "%,d events copied and compared%n", copied.lastIndex());
         out.println("root  " + copied.root()); // of the events' Merkle tree
         out.println(
             "Set skep.journal = %s before you start the daemon."

@@ -90,7 +90,7 @@ final class KeyspaceCommand {
         throw new StartupException(
             "--key-file: " + keyFile + " (expected: only with the FILE of a backup)");
       }
-      if (!consent.allows(
+      if (!consent.confirm(
           "put back the events that 'skep journal check' lists"
               + (acceptLoss ? ", and give up for good those of which there is no copy" : ""))) {
         return 0;
@@ -99,7 +99,8 @@ final class KeyspaceCommand {
     }
 
     private Outcome repair(KeyspaceRepair keyspace) throws IOException {
-      long restored = backup == null ? keyspace.refill() : keyspace.refill(backup, key());
+      long restored =
+          backup == null ? keyspace.restoreMissing() : keyspace.restoreMissing(backup, key());
       List<String> lines = new ArrayList<>(List.of("events put back: " + restored));
       Findings findings = acceptLoss ? keyspace.check() : null;
       List<String> abandoned = findings == null ? List.of() : findings.missing();

@@ -96,7 +96,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
       Level level,
       @Nullable String format,
       Object @Nullable [] arguments,
-      @Nullable Throwable given) {
+      @Nullable Throwable explicitThrown) {
     Level threshold = logger.getEffectiveLevel();
     if (format == null
         || !level.isGreaterOrEqual(threshold)
@@ -105,7 +105,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
       return FilterReply.NEUTRAL;
     }
     FormattingTuple message = MessageFormatter.arrayFormat(format, arguments);
-    Throwable thrown = given != null ? given : message.getThrowable();
+    Throwable thrown = explicitThrown != null ? explicitThrown : message.getThrowable();
     String text = message.getMessage();
     // A format such as "{}: {}" says nothing about the kind.
     String template = format.chars().anyMatch(Character::isLetter) ? format : text;

@@ -73,7 +73,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "WHEN",
-      description = "the point in time to restore: " + PastMoment.FORMS)
+      description = "the point in time to restore: " + PastMoment.FORMATS_HELP)
   private String when = "";
 
   @Option(
@@ -143,7 +143,7 @@ final class RestoreCommand implements Callable<Integer> {
               + ", to restore into that directory)");
     }
     if (!consent.dryRun
-        && !consent.allows(
+        && !consent.confirm(
             "restore %s into %s, as a swarm that %s"
                 .formatted(
                     (file == null ? from : file) + (when.isEmpty() ? "" : " at " + when),
@@ -227,7 +227,7 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private static String resolvePointInTime(String text, Instant now) {
-    return text.isEmpty() ? text : PastMoment.of(text, Clock.fixed(now, ZoneId.systemDefault()));
+    return text.isEmpty() ? text : PastMoment.endOf(text, Clock.fixed(now, ZoneId.systemDefault()));
   }
 
   static Principal currentUser() throws IOException {
@@ -247,11 +247,11 @@ final class RestoreCommand implements Callable<Integer> {
       out.println(
           PlainJson.MAPPER.writeValueAsString(
               Map.of(
-                  "event", restored.event(),
-                  "services", restored.services(),
-                  "lost", restored.lost(),
+                  "event", restored.lastEventIndex(),
+                  "services", restored.serviceCount(),
+                  "lost", restored.emptySecretsAndConfigs(),
                   "time", restored.time().toString(),
-                  "leftOut", restored.leftOut(),
+                  "leftOut", restored.omittedEvents(),
                   "stoppedWebhooks", restored.stoppedWebhooks(),
                   "suspendedVolumes", restored.suspendedVolumes(),
                   "clientCaLost", restored.clientCaLost())));
@@ -260,14 +260,16 @@ final class RestoreCommand implements Callable<Integer> {
           Locale.ROOT,
           "%s the swarm after event %d; services: %d%n",
           consent.dryRun ? "would restore" : "restored",
-          restored.event(),
-          restored.services());
+          restored.lastEventIndex(),
+          restored.serviceCount());
       out.println(
           "That event is of "
               + restored.time()
-              + (restored.leftOut() == 0 ? "." : "; later events left out: " + restored.leftOut()));
+              + (restored.omittedEvents() == 0
+                  ? "."
+                  : "; later events left out: " + restored.omittedEvents()));
       restored
-          .lost()
+          .emptySecretsAndConfigs()
           .forEach(
               each ->
                   out.println(
@@ -312,7 +314,7 @@ final class RestoreCommand implements Callable<Integer> {
           "This is a separate swarm: it leaves the old one's webhooks, audit trail and discovery keys"
               + " alone.");
     }
-    if (!takeOver && !drain && restored.services() > 0) {
+    if (!takeOver && !drain && restored.serviceCount() > 0) {
       out.println(
           "Its services and scheduled jobs will run here"
               + (export == null ? " with their real secrets" : "")

@@ -1,6 +1,6 @@
 package io.skep.daemon;
 
-import io.skep.command.admission.FormatRules;
+import io.skep.command.admission.StorageFormatRules;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.diagnosis.health.ExaminedNode;
@@ -13,16 +13,17 @@ import java.util.List;
 record Warnings(Settings settings, SwarmHost host) {
   List<String> all() {
     List<String> all = new ArrayList<>(settings.warnings());
-    host.manager()
-        .ifPresent(swarm -> all.addAll(FormatRules.inactiveFeatureNotices(swarm.view().current())));
+    host.activeSwarm()
+        .ifPresent(
+            swarm -> all.addAll(StorageFormatRules.inactiveFeatureNotices(swarm.view().current())));
     // If the swarm stores the problems that nodes report, a manager lists these for all nodes.
-    if (host.manager()
-        .filter(it -> it.view().current().allows(Feature.NODE_CONDITIONS))
+    if (host.activeSwarm()
+        .filter(it -> it.view().current().supports(Feature.NODE_CONDITIONS))
         .isEmpty()) {
       host.backups()
           .overdueCondition(Instant.now())
           .ifPresent(condition -> all.add(condition.message()));
-      host.examined().flatMap(ExaminedNode::promotionBlocker).ifPresent(all::add);
+      host.forHealthChecks().flatMap(ExaminedNode::promotionBlocker).ifPresent(all::add);
     }
     return all;
   }

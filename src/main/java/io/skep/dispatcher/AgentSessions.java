@@ -92,7 +92,7 @@ final class AgentSessions {
       AssignmentBuilder assignments,
       FailureDetectorSettings settings,
       int smallSwarmSize) {
-    this.draining = new DrainingTasks(settings.silent());
+    this.draining = new DrainingTasks(settings.silenceTimeout());
     this.smallSwarmSize = smallSwarmSize;
     this.term = term;
     this.assignments = assignments;
@@ -198,7 +198,7 @@ final class AgentSessions {
   /** Returns the network state, built from the view on first use; null if nodes need none. */
   private @Nullable NetworkScopes scopes(SwarmView view) {
     if (scopes == null && NetworkFeed.isNeeded(view)) {
-      scopes = NetworkScopes.of(NetworkFeed.all(view), smallSwarmSize);
+      scopes = NetworkScopes.of(NetworkFeed.fullState(view), smallSwarmSize);
     }
     return scopes;
   }
@@ -208,11 +208,14 @@ final class AgentSessions {
       @Nullable NetworkScopes networkState, SwarmView view, TaskId task) {
     return networkState == null
         ? List.copyOf(view.nodes().keySet())
-        : networkState.audience(task.value(), ids(view.nodes().keySet())).map(NodeId::new).toList();
+        : networkState
+            .nodesThatNeed(task.value(), ids(view.nodes().keySet()))
+            .map(NodeId::new)
+            .toList();
   }
 
-  private static Supplier<Stream<String>> ids(Set<NodeId> settings) {
-    return () -> settings.stream().map(NodeId::value);
+  private static Supplier<Stream<String>> ids(Set<NodeId> nodes) {
+    return () -> nodes.stream().map(NodeId::value);
   }
 
   /** Records that the node has applied this network version to its kernel. */
@@ -224,7 +227,7 @@ final class AgentSessions {
   }
 
   /** Sends the stop orders that were held back until the tasks got no new connections. */
-  void releaseDrained(SwarmView view, Instant now) {
+  void sendDelayedStops(SwarmView view, Instant now) {
     if (draining.isEmpty()) {
       return;
     }

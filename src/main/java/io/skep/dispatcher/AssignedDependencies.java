@@ -10,7 +10,7 @@ import io.skep.model.Decrypter;
 import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
@@ -61,8 +61,8 @@ final class AssignedDependencies {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeDescription description = node == null ? null : node.description();
     Platform platform = description == null ? null : description.platform();
-    ServiceId owner = OneOff.owner(task.serviceId());
-    boolean hasVolumeRecords = view.allows(Feature.VOLUME_RECORDS);
+    ServiceId owner = OneOffNames.originService(task.serviceId());
+    boolean hasVolumeRecords = view.supports(Feature.VOLUME_RECORDS);
     List<SlotData.Home> homes =
         node == null || hasVolumeRecords ? List.of() : dataLocations(view, task, id, node);
     SlotAddresses addresses = new SlotAddresses(view);
@@ -74,12 +74,12 @@ final class AssignedDependencies {
         networks.overlayNames(),
         networks.nodeNetworks(),
         networks.overlays(),
-        view.allows(Feature.DEVICES) && DeviceLabel.isRequested(task.spec()),
+        view.supports(Feature.DEVICES) && DeviceLabel.isRequested(task.spec()),
         task.volumes(),
         null,
-        view.allows(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty(),
+        view.supports(Feature.CONTAINER_OPTIONS) && !ContainerOption.of(task.spec()).isEmpty(),
         homes.stream()
-            .filter(_ -> !(dataPolicy(view, owner) instanceof DataPolicy.Freely))
+            .filter(_ -> !(dataPolicy(view, owner) instanceof DataPolicy.MoveFreely))
             .map(SlotData.Home::source)
             .toList(),
         homes.stream()
@@ -93,8 +93,8 @@ final class AssignedDependencies {
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
             : null,
-        addresses.appliesTo(task),
-        addresses.appliesTo(task) && !addresses.isBehindVirtualIp(task),
+        addresses.resolvesToTask(task),
+        addresses.resolvesToTask(task) && !addresses.isBehindVirtualIp(task),
         isPendingStart(task) ? previousContainer(view, task) : null);
   }
 
@@ -108,7 +108,8 @@ final class AssignedDependencies {
   /** Returns the recorded locations ("homes") of the task's local data that are on this node. */
   private static List<SlotData.Home> dataLocations(
       SwarmView view, Task task, NodeId id, Node node) {
-    SlotData data = view.shared().homes().of(OneOff.ownerName(task.serviceName())).get(task.slot());
+    SlotData data =
+        view.shared().homes().of(OneOffNames.originName(task.serviceName())).get(task.slot());
     if (data == null || !task.lacksContainer()) {
       return List.of();
     }
@@ -126,13 +127,15 @@ final class AssignedDependencies {
           case DataEvent.OfVolume it ->
               new LocalData(before).find(it.target().host().id(), it.target().volume()).stream();
           case DataEvent data ->
-              data.services().stream().flatMap(name -> new LocalData(before).of(name).stream());
+              data.services().stream()
+                  .flatMap(name -> new LocalData(before).recordsOf(name).stream());
           case ServiceEvent _ ->
               after
                   .service(new ServiceId(event.id()))
                   .or(() -> before.service(new ServiceId(event.id())))
                   .stream()
-                  .flatMap(service -> new LocalData(after).of(service.value().name()).stream());
+                  .flatMap(
+                      service -> new LocalData(after).recordsOf(service.value().name()).stream());
           default -> Stream.empty();
         };
     return records
@@ -187,7 +190,7 @@ final class AssignedDependencies {
     for (SecretReference each : secrets == null ? List.<SecretReference>of() : secrets) {
       String id = orEmpty(each.secretId());
       if (!id.isEmpty()) {
-        add(
+        addPayload(
             payloads,
             EntityKind.SECRET.persistenceId(id),
             view.shared().secrets().get(new SecretId(id)));
@@ -197,7 +200,7 @@ final class AssignedDependencies {
     for (ConfigReference each : configs == null ? List.<ConfigReference>of() : configs) {
       String id = orEmpty(each.configId());
       if (!id.isEmpty()) {
-        add(
+        addPayload(
             payloads,
             EntityKind.CONFIG.persistenceId(id),
             view.shared().configs().get(new ConfigId(id)));
@@ -206,20 +209,20 @@ final class AssignedDependencies {
     return payloads;
   }
 
-  private void add(
-      List<Payload> payloads, String object, @Nullable Versioned<SealedPayload> entry) {
-    if (entry == null || payloads.stream().anyMatch(each -> each.object().equals(object))) {
+  private void addPayload(
+      List<Payload> payloads, String persistenceId, @Nullable Versioned<SealedPayload> entry) {
+    if (entry == null || payloads.stream().anyMatch(each -> each.object().equals(persistenceId))) {
       return;
     }
-    if (object.startsWith(EntityKind.SECRET.persistenceId(""))
+    if (persistenceId.startsWith(EntityKind.SECRET.persistenceId(""))
         && entry.value().spec().hasDriver()) {
       return; // DriverSecrets adds its value.
     }
     LogDriver templating = entry.value().spec().templating();
     String language = templating == null ? null : templating.name();
     decrypter
-        .decryptPayload(object, entry.value().sealed())
+        .decryptPayload(persistenceId, entry.value().sealed())
         .map(bytes -> Base64.getEncoder().encodeToString(bytes))
-        .ifPresent(text -> payloads.add(new Payload(object, text, language)));
+        .ifPresent(text -> payloads.add(new Payload(persistenceId, text, language)));
   }
 }

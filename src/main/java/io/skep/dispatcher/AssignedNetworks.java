@@ -41,7 +41,7 @@ record AssignedNetworks(
     for (AllocatedAddress each : addresses == null ? List.<AllocatedAddress>of() : addresses) {
       String address = each.address();
       if (address != null && !view.shared().ingress().equals(Optional.of(each.network()))) {
-        NetworkFeed.network(view, each.network())
+        NetworkFeed.overlayNetwork(view, each.network())
             .map(network -> new OverlayAttachment(network, address))
             .ifPresent(all.overlays::add);
       }
@@ -58,7 +58,7 @@ record AssignedNetworks(
     if (spec.predefined()) {
       // The engine supports no aliases in predefined networks.
       engineNetworks.add(new NetworkAttachment(network.name(), null, attachment.driverOpts()));
-    } else if (spec.spansSwarm()) {
+    } else if (spec.usesOverlayDriver()) {
       overlayNames.add(network.name());
     } else {
       nodeNetworks.add(

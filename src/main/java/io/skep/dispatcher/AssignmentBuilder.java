@@ -5,7 +5,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.Decrypter;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Sealed;
 import io.skep.model.TaskId;
 import io.skep.model.spec.EndpointSpec;
@@ -21,7 +21,7 @@ import io.skep.protocol.AssignedTask;
 import io.skep.protocol.RegistryAuth;
 import io.skep.state.Endpoints;
 import io.skep.state.LocalData;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import io.skep.state.VolumeBackups;
@@ -84,12 +84,13 @@ final class AssignmentBuilder {
             id,
             task.serviceId(),
             task.serviceName(),
-            new LocalData(view).keptVolumes().labelsWithAdoptedVolumes(task),
+            new LocalData(view).retainedVolumes().labelsWithAdoptedVolumes(task),
             task.slot(),
             node,
             networks.withEngineNetworks(
-                withDefaults(
-                    new VolumeBackups(new LocalData(view)).specOn(task, node), view.cluster())),
+                withDefaultLogDriver(
+                    new VolumeBackups(new LocalData(view)).specWithBackupEnv(task, node),
+                    view.cluster())),
             truncatePorts(task.endpoint()),
             task.resources(),
             task.desired(),
@@ -136,7 +137,9 @@ final class AssignmentBuilder {
    */
   private @Nullable RegistryAuth registryAuth(SwarmView view, Task task) {
     Service service =
-        view.service(OneOff.owner(task.serviceId())).map(Versioned::value).orElse(null);
+        view.service(OneOffNames.originService(task.serviceId()))
+            .map(Versioned::value)
+            .orElse(null);
     if (service == null || task.state().isTerminal()) {
       return null;
     }
@@ -146,13 +149,14 @@ final class AssignmentBuilder {
         previous != null
             && !Objects.equals(image, image(service.spec().taskTemplate()))
             && Objects.equals(image, image(previous.taskTemplate()));
-    Sealed sealed =
+    Sealed encryptedAuth =
         runsPreviousImage
                 && !Objects.equals(service.previousRegistryAuth(), service.registryAuth())
-                && !RollbackLogin.keepsCurrent(view, OneOff.owner(task.serviceId()))
+                && !RollbackCredentials.keepsCurrent(
+                    view, OneOffNames.originService(task.serviceId()))
             ? service.previousRegistryAuth()
             : service.registryAuth();
-    return sealed == null ? null : new RegistryAuth(decrypter.decrypt(sealed));
+    return encryptedAuth == null ? null : new RegistryAuth(decrypter.decrypt(encryptedAuth));
   }
 
   private static @Nullable String image(@Nullable TaskSpec spec) {
@@ -160,7 +164,8 @@ final class AssignmentBuilder {
     return container == null ? null : container.image();
   }
 
-  private static TaskSpec withDefaults(TaskSpec spec, @Nullable Versioned<Cluster> cluster) {
+  private static TaskSpec withDefaultLogDriver(
+      TaskSpec spec, @Nullable Versioned<Cluster> cluster) {
     SwarmSpec swarm = cluster == null ? null : cluster.value().spec();
     TaskDefaults defaults = swarm == null ? null : swarm.taskDefaults();
     LogDriver driver = defaults == null ? null : defaults.logDriver();

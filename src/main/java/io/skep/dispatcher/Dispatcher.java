@@ -2,8 +2,8 @@ package io.skep.dispatcher;
 
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
-import io.skep.entity.node.NodeCommand.ReportRepairs;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.node.NodeCommand.ReportNetworkRepairs;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.model.Cause;
 import io.skep.model.Decrypter;
 import io.skep.model.IdSource;
@@ -141,8 +141,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     this.ids = ids;
     this.unreachable = nodeMonitoring.unreachable();
     this.hosts = nodeMonitoring.hosts();
-    this.silentNodeProber = new SilentNodeProber(nodeMonitoring.tasks().get());
-    this.nanos = nodeMonitoring.nanos();
+    this.silentNodeProber = new SilentNodeProber(nodeMonitoring.taskProber().get());
+    this.nanos = nodeMonitoring.nanoTime();
     this.clocks = nodeMonitoring.clocks();
     this.agentSessions =
         new AgentSessions(term, new AssignmentBuilder(decrypter), nodeMonitoring.settings());
@@ -151,7 +151,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
             commands,
             clock,
             ids,
-            nodeMonitoring.nanos(),
+            nodeMonitoring.nanoTime(),
             nodeMonitoring.settings(),
             (sent, outcome) ->
                 context.pipeToSelf(
@@ -205,7 +205,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         .onMessage(Register.class, this::register)
         .onMessage(Describe.class, this::describe)
         .onMessage(Heartbeat.class, this::heartbeat)
-        .onMessage(DispatcherMessage.Unhealthy.class, this::unwell)
+        .onMessage(DispatcherMessage.Unhealthy.class, this::onUnhealthy)
         .onMessage(SecondHost.class, this::secondHost)
         .onMessage(Reports.class, this::reports)
         .onMessage(NetworksApplied.class, this::onNetworksApplied)
@@ -255,7 +255,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     Instant now = clock.instant();
     TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", error, null, null);
     Meta meta = new Meta(now, Principal.system("dispatcher"), Cause.event(task.causeIndex()));
-    var _ = commands.task(task.id(), new SettleTaskStatus(status), meta);
+    var _ = commands.task(task.id(), new SetTaskStatus(status), meta);
     DriverSecrets.Answered retry = new DriverSecrets.Answered(task.id());
     timers.startSingleTimer(retry, retry, RETRY_DELAY);
   }
@@ -282,13 +282,13 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  private Behavior<DispatcherMessage> unwell(DispatcherMessage.Unhealthy unwell) {
-    nodes.onConditionsReported(view, unwell.node(), unwell.conditions());
+  private Behavior<DispatcherMessage> onUnhealthy(DispatcherMessage.Unhealthy unhealthy) {
+    nodes.onConditionsReported(view, unhealthy.node(), unhealthy.conditions());
     return this;
   }
 
   private Behavior<DispatcherMessage> secondHost(SecondHost second) {
-    nodes.onConditionObserved(second.node(), second.condition());
+    nodes.onDetectedByLeader(second.node(), second.condition());
     return this;
   }
 
@@ -303,9 +303,9 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       Principal node = Principal.node(message.node());
       Meta meta =
           new Meta(clock.instant(), node, Cause.command(ids.next(), "repair of the networks"));
-      var _ = commands.node(message.node(), new ReportRepairs(message.repairs()), meta);
+      var _ = commands.node(message.node(), new ReportNetworkRepairs(message.repairs()), meta);
     }
-    agentSessions.releaseDrained(view, monotonicNow());
+    agentSessions.sendDelayedStops(view, monotonicNow());
     return this;
   }
 
@@ -343,7 +343,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    * has no session: with a session but no heartbeats, more than the Skep daemon has failed.
    */
   private Behavior<DispatcherMessage> checkNodes() {
-    agentSessions.releaseDrained(view, monotonicNow());
+    agentSessions.sendDelayedStops(view, monotonicNow());
     Map<NodeId, String> silent = nodes.hostsToProbe(view);
     hosts.probe(silent);
     endedContainers
@@ -374,7 +374,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private void setTaskStatus(TaskId task, TaskStatus status) {
     Cause cause = Cause.event(EndedContainers.causeIndex(view, task));
     Meta meta = new Meta(clock.instant(), Principal.system("dispatcher"), cause);
-    var _ = commands.task(task, new SettleTaskStatus(status), meta);
+    var _ = commands.task(task, new SetTaskStatus(status), meta);
   }
 
   private Behavior<DispatcherMessage> onAgentTerminated(AgentTerminated gone) {
@@ -386,7 +386,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Duration batchDelay() {
-    return BATCH_DELAY.multipliedBy(Frame.Pace.of(view.nodes().size()).factor() - 1L);
+    return BATCH_DELAY.multipliedBy(Frame.Pace.forNodeCount(view.nodes().size()).factor() - 1L);
   }
 
   private Behavior<DispatcherMessage> onBacklogChanged() {
@@ -408,7 +408,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     view = batch.view();
     driverSecrets.dropUnneeded(view);
     agentSessions.applyChanges(before, view, batch.events(), monotonicNow());
-    agentSessions.releaseDrained(view, monotonicNow());
+    agentSessions.sendDelayedStops(view, monotonicNow());
     batch.events().forEach(nodes::onEvent);
     endedContainers.track(view, batch.events(), nanos.getAsLong());
     OverlapWarnings.log(before, view, batch.events());
@@ -435,15 +435,15 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     Principal principal = Principal.node(reports.node());
     CompletionStage<List<TaskReport>> unstored =
         CompletableFuture.completedFuture(new ArrayList<>());
-    for (List<TaskReport> run : ReportBatches.of(taskReports)) {
-      TaskReport first = run.getFirst();
+    for (List<TaskReport> batch : ReportBatches.of(taskReports)) {
+      TaskReport first = batch.getFirst();
       Meta meta = new Meta(clock.instant(), principal, Cause.event(first.causeIndex()));
       unstored =
           unstored.thenCombine(
-              commands.task(first.id(), ReportBatches.command(reports.node(), run), meta),
+              commands.task(first.id(), ReportBatches.command(reports.node(), batch), meta),
               (list, commandResult) -> {
                 if (commandResult instanceof CommandResult.Unavailable) {
-                  list.addAll(run);
+                  list.addAll(batch);
                 }
                 return list;
               });

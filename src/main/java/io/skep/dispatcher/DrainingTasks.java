@@ -32,13 +32,13 @@ final class DrainingTasks {
     boolean hasApplied(NodeId node, long version);
   }
 
-  private record Waiting(long version, Instant deadline, Queue<NodeId> senders) {
+  private record Waiting(long version, Instant deadline, Queue<NodeId> clientNodes) {
     /** Whether all client nodes have applied the version; removes those that have. */
     boolean isConfirmed(Confirmations nodes) {
-      while (!senders.isEmpty() && nodes.hasApplied(senders.element(), version)) {
-        senders.remove();
+      while (!clientNodes.isEmpty() && nodes.hasApplied(clientNodes.element(), version)) {
+        clientNodes.remove();
       }
-      return senders.isEmpty();
+      return clientNodes.isEmpty();
     }
   }
 
@@ -65,8 +65,8 @@ final class DrainingTasks {
   }
 
   /** Holds the task until the nodes of its possible clients have applied this network version. */
-  void add(TaskId task, long version, Collection<NodeId> senders, Instant now) {
-    waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(senders)));
+  void add(TaskId task, long version, Collection<NodeId> clientNodes, Instant now) {
+    waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(clientNodes)));
   }
 
   boolean isEmpty() {
@@ -79,14 +79,16 @@ final class DrainingTasks {
 
   /** Removes and returns the tasks that need not wait any longer. */
   List<TaskId> release(SwarmView view, Confirmations nodes, Instant now) {
-    Map<ServiceId, Boolean> served = new HashMap<>();
+    Map<ServiceId, Boolean> hasServingTask = new HashMap<>();
     List<TaskId> released = new ArrayList<>();
     waiting.forEach(
         (task, each) -> {
           boolean servedElsewhere =
               view.task(task)
                   .map(it -> it.value().serviceId())
-                  .map(service -> served.computeIfAbsent(service, id -> isServed(view, id)))
+                  .map(
+                      service ->
+                          hasServingTask.computeIfAbsent(service, id -> hasServingTask(view, id)))
                   .orElse(false);
           if (!servedElsewhere || each.isConfirmed(nodes) || !now.isBefore(each.deadline())) {
             released.add(task);
@@ -96,7 +98,7 @@ final class DrainingTasks {
     return released;
   }
 
-  private static boolean isServed(SwarmView view, ServiceId service) {
+  private static boolean hasServingTask(SwarmView view, ServiceId service) {
     return view.tasksOf(service).stream()
         .flatMap(id -> view.task(id).stream())
         .map(Versioned::value)

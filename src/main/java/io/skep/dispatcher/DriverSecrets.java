@@ -41,7 +41,7 @@ final class DriverSecrets {
   /** Tasks whose container has not started, and whose node has lost their secret files. */
   private final Set<TaskId> lostSecrets = new HashSet<>();
 
-  private final Set<NodeId> unsupportedNodes = new HashSet<>();
+  private final Set<NodeId> nodesWithoutDrivers = new HashSet<>();
   private @Nullable TaskId delivering; // The task that deliver() is sending right now.
 
   /** {@code onAnswered} runs on any thread; {@code reject} fails a task on its agent's behalf. */
@@ -57,9 +57,9 @@ final class DriverSecrets {
   /** Records whether the agent's Skep release supports drivers, and which tasks lost secrets. */
   void onRegistered(SwarmView view, NodeId node, @Nullable Release release, List<TaskId> lost) {
     if (release == null || !release.supports(Feature.SECRET_DRIVERS)) {
-      unsupportedNodes.add(node);
+      nodesWithoutDrivers.add(node);
     } else {
-      unsupportedNodes.remove(node);
+      nodesWithoutDrivers.remove(node);
     }
     lost.stream()
         .filter(id -> AssignmentBuilder.node(view, id).filter(node::equals).isPresent())
@@ -83,7 +83,7 @@ final class DriverSecrets {
     if (storedTask == null) {
       return Optional.of(task.withDependencies(task.dependencies().withoutPayloads()));
     }
-    if (unsupportedNodes.contains(task.nodeId())) {
+    if (nodesWithoutDrivers.contains(task.nodeId())) {
       reject.accept(
           task, secrets.getFirst().failure("is unknown to the Skep on this node: upgrade it"));
       return Optional.empty();

@@ -81,7 +81,7 @@ final class FailureDetector {
   /** A node that is expected to send heartbeats. */
   private static final class Watched {
     long heardAt;
-    boolean isNew;
+    boolean unregistered;
 
     /** Whether the node was up under the previous leader and has not registered here yet. */
     boolean inherited;
@@ -89,7 +89,7 @@ final class FailureDetector {
     /** When a flapping node came back, while it must stay up to become ready; else null. */
     @Nullable Long heldSince;
 
-    boolean silent;
+    boolean reportedSilent;
 
     /** When the host last failed a probe while the node was silent; else null. */
     @Nullable Long cutOffAt;
@@ -97,9 +97,9 @@ final class FailureDetector {
     /** Set only while the daemon is gone. */
     @Nullable Absence absence;
 
-    Watched(long heardAt, boolean isNew) {
+    Watched(long heardAt, boolean unregistered) {
       this.heardAt = heardAt;
-      this.isNew = isNew;
+      this.unregistered = unregistered;
     }
   }
 
@@ -136,26 +136,26 @@ final class FailureDetector {
    * Like {@link #expect}, for a node of the previous leader. Thousands of nodes cannot register at
    * once, so silence alone counts only from the latest such registration.
    */
-  void inherit(NodeId node, long now) {
+  void expectInherited(NodeId node, long now) {
     Watched state = new Watched(now, true);
     state.inherited = true;
     watched.put(node, state);
   }
 
-  void setPace(Frame.Pace next) {
+  void setHeartbeatPace(Frame.Pace next) {
     pace = next;
   }
 
   void recordMessage(NodeId node, long now) {
     Watched state = watched.computeIfAbsent(node, key -> new Watched(now, false));
     state.heardAt = now;
-    state.isNew = false;
+    state.unregistered = false;
     if (state.inherited) {
       state.inherited = false;
       lastArrivalAt = now;
     }
     state.absence = null;
-    state.silent = false;
+    state.reportedSilent = false;
     state.cutOffAt = null;
     downLimiter.forget(node);
   }
@@ -264,7 +264,7 @@ final class FailureDetector {
       } else if (transition != null) {
         transitions.add(transition);
       }
-      silentCount += state.silent || state.absence != null || due.containsKey(node) ? 1 : 0;
+      silentCount += state.reportedSilent || state.absence != null || due.containsKey(node) ? 1 : 0;
     }
     for (NodeId node :
         downLimiter.admit(List.copyOf(due.keySet()), silentCount, watched.size(), now)) {
@@ -274,7 +274,7 @@ final class FailureDetector {
     }
     for (NodeId deferred : due.keySet()) {
       Watched state = Objects.requireNonNull(watched.get(deferred));
-      if (!state.silent && state.absence == null) {
+      if (!state.reportedSilent && state.absence == null) {
         transitions.add(markSilent(deferred, state));
       }
     }
@@ -282,14 +282,14 @@ final class FailureDetector {
   }
 
   private static Transition markSilent(NodeId node, Watched state) {
-    state.silent = true;
+    state.reportedSilent = true;
     return new Transition(node, Stage.SILENT, NodeStatus.SILENT);
   }
 
   private @Nullable Transition checkPresent(
       NodeId node, Watched state, LifeSigns signs, long now, Duration period) {
     String reason = downReason(state, now, signs.unreachable().contains(node), period);
-    if (state.silent) {
+    if (state.reportedSilent) {
       if (!signs.hostAnswers().test(node)) {
         state.cutOffAt = now;
       } else if (state.cutOffAt != null && now - state.cutOffAt < RECONNECT_NANOS) {
@@ -316,7 +316,7 @@ final class FailureDetector {
       return false;
     }
     boolean unreachable = signs.unreachable().contains(node);
-    if (state.isNew) { // The election used up part of its timeout.
+    if (state.unregistered) { // The election used up part of its timeout.
       return unreachable
           && now - state.heardAt
               >= Math.max(
@@ -330,7 +330,7 @@ final class FailureDetector {
 
   /** The silence after which a node becomes silent or away. */
   private long silentTimeout() {
-    return Math.max(settings.silent().toNanos(), PROBE_AFTER_NANOS + PROBE_TIMEOUT_NANOS)
+    return Math.max(settings.silenceTimeout().toNanos(), PROBE_AFTER_NANOS + PROBE_TIMEOUT_NANOS)
         + extraIntervalNanos();
   }
 
@@ -379,7 +379,7 @@ final class FailureDetector {
       return new Transition(
           node, Stage.DOWN, absence.reason + ", and now its host does not answer");
     }
-    return quiet == null && !state.silent && now - answeredAt >= silentTimeout()
+    return quiet == null && !state.reportedSilent && now - answeredAt >= silentTimeout()
         ? markSilent(node, state)
         : null;
   }
@@ -405,7 +405,9 @@ final class FailureDetector {
     Duration quiet = settings.quiet();
     if (quiet != null && unreachable) {
       Duration allowed =
-          state.isNew ? pace.scale(settings.takeover()) : quiet.plusNanos(extraIntervalNanos());
+          state.unregistered
+              ? pace.scale(settings.takeover())
+              : quiet.plusNanos(extraIntervalNanos());
       if (silentNanos >= allowed.toNanos()) {
         return "unreachable by gossip and silent for " + seconds(silentNanos);
       }
@@ -414,10 +416,10 @@ final class FailureDetector {
         state.inherited && !unreachable ? Math.min(silentNanos, now - lastArrivalAt) : silentNanos;
     // If gossip or a probe confirms the failure, one missed slow heartbeat is enough.
     long timeout =
-        unreachable && !state.isNew
+        unreachable && !state.unregistered
             ? Math.min(downTimeout(period), unreachableDownTimeout(period))
             : downTimeout(period);
-    return counted >= Math.max(timeout, state.isNew ? RECONNECT_NANOS : 0)
+    return counted >= Math.max(timeout, state.unregistered ? RECONNECT_NANOS : 0)
         ? "heartbeat failure: silent for " + seconds(silentNanos)
         : null;
   }

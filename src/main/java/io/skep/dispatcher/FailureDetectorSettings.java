@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timeouts that decide when a node counts as down, and when it is ready again.
  *
- * @param silent how long a node whose host cannot be reached may send nothing before its tasks are
- *     removed from load balancers and DNS
+ * @param silenceTimeout how long a node whose host cannot be reached may send nothing before its
+ *     tasks are removed from load balancers and DNS
  * @param slowInterval while most nodes are silent, only one batch is marked as down per interval
  * @param quiet if set, a node that gossip cannot reach is down directly after this much silence
  * @param takeover like {@code quiet}, for a node that has not registered with a new leader yet
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param restartGrace how long a node keeps its tasks while only its Skep daemon is gone
  */
 public record FailureDetectorSettings(
-    Duration silent,
+    Duration silenceTimeout,
     Duration slowInterval,
     @Nullable Duration quiet,
     Duration takeover,
@@ -40,6 +40,13 @@ public record FailureDetectorSettings(
 
   FailureDetectorSettings withQuiet(Duration time) {
     return new FailureDetectorSettings(
-        silent, slowInterval, time, takeover, flapWindow, initialHold, maxHold, restartGrace);
+        silenceTimeout,
+        slowInterval,
+        time,
+        takeover,
+        flapWindow,
+        initialHold,
+        maxHold,
+        restartGrace);
   }
 }

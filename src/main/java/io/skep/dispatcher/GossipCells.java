@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * seed: the node through which the others join its gossip. Thread-safe.
  */
 public final class GossipCells {
-  public static final int MAX_CELL_SIZE = 32;
+  public static final int MAX_CELL_WORKERS = 32;
 
   private static final class Cell {
     final Map<NodeId, Frame.Neighbours> reports = new LinkedHashMap<>();
@@ -44,9 +44,9 @@ public final class GossipCells {
    * Returns the cell of a node. It is derived from the number that the swarm allocated to the node,
    * so all leaders agree on it. A small swarm has only cell 0.
    */
-  public static int of(SwarmView view, NodeId id) {
+  public static int cellOf(SwarmView view, NodeId id) {
     Versioned<Node> node = view.nodes().get(id);
-    if (view.nodes().size() <= MAX_CELL_SIZE
+    if (view.nodes().size() <= MAX_CELL_WORKERS
         || node == null
         || NodeRole.MANAGER.is(node.value().spec().role())) {
       return 0;
@@ -54,7 +54,7 @@ public final class GossipCells {
     return view.shared()
         .nodeNumbers()
         .of(id)
-        .map(number -> (number - 1) / MAX_CELL_SIZE)
+        .map(number -> (number - 1) / MAX_CELL_WORKERS)
         .orElse(overflowCell(id));
   }
 
@@ -62,18 +62,18 @@ public final class GossipCells {
   static boolean isValidReport(SwarmView view, NodeId id, Frame.Neighbours report) {
     String host = view.node(id).map(node -> node.value().status().address()).orElse("");
     return report.cell() != 0
-        && report.cell() == of(view, id)
+        && report.cell() == cellOf(view, id)
         && report.address().matches("\\[?" + Pattern.quote(host) + "]?:[1-9]\\d{0,4}")
         && Integer.parseInt(report.address().replaceFirst(".*:", "")) <= 65_535;
   }
 
   /** Returns a cell derived from the ID, for a node that has no number because they ran out. */
   private static int overflowCell(NodeId id) {
-    return NodeNumbers.MAX_NUMBER / MAX_CELL_SIZE
+    return NodeNumbers.MAX_NUMBER / MAX_CELL_WORKERS
         + Math.floorMod(id.value().hashCode(), NodeNumbers.MAX_NUMBER);
   }
 
-  synchronized Frame.Cell cellFrame(int number) {
+  synchronized Frame.Cell seedMessage(int number) {
     Cell cell = cells.get(number);
     Frame.Neighbours seed = cell == null ? null : cell.reports.get(cell.seed);
     return new Frame.Cell(number, seed == null ? null : seed.address());
@@ -85,13 +85,13 @@ public final class GossipCells {
     List<NodeId> toNotify =
         new ArrayList<>(
             previousCell == null || previousCell == report.cell() ? List.of() : forget(node));
-    Frame.Cell before = cellFrame(report.cell());
+    Frame.Cell before = seedMessage(report.cell());
     Cell cell = cells.computeIfAbsent(report.cell(), number -> new Cell());
     boolean first = cell.reports.put(node, report) == null;
     cellByNode.put(node, report.cell());
     reportsWithMissing.compute(node, (id, last) -> report.missing().isEmpty() ? null : report);
     chooseSeed(cell);
-    if (!before.equals(cellFrame(report.cell()))) {
+    if (!before.equals(seedMessage(report.cell()))) {
       toNotify.addAll(cell.reports.keySet());
     } else if (first) {
       toNotify.add(node); // The seed may have changed since the node's session began.
@@ -153,10 +153,10 @@ public final class GossipCells {
   /** Returns the nodes unreachable in their cell, given those unreachable from this manager. */
   public synchronized Set<NodeId> unreachableNodes(SwarmView view, Set<NodeId> unreachableHere) {
     Set<NodeId> missing = new HashSet<>();
-    unreachableHere.stream().filter(node -> of(view, node) == 0).forEach(missing::add);
+    unreachableHere.stream().filter(node -> cellOf(view, node) == 0).forEach(missing::add);
     for (Frame.Neighbours report : reportsWithMissing.values()) {
       report.missing().stream()
-          .filter(node -> of(view, node) == report.cell())
+          .filter(node -> cellOf(view, node) == report.cell())
           .forEach(missing::add);
     }
     missing.removeIf(node -> !view.nodes().containsKey(node));
@@ -166,7 +166,7 @@ public final class GossipCells {
   /** Returns the nodes isolated from their cell, given those that this manager reaches. */
   public synchronized Set<NodeId> isolatedNodes(SwarmView view, Set<NodeId> reachableHere) {
     return view.nodes().keySet().stream()
-        .filter(node -> of(view, node) == 0 ? !reachableHere.contains(node) : isAlone(node))
+        .filter(node -> cellOf(view, node) == 0 ? !reachableHere.contains(node) : isAlone(node))
         .collect(Collectors.toSet());
   }
 

@@ -74,7 +74,7 @@ public final class LogBroker implements TaskLogs {
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
     // Successive tasks may reuse one container.
     LogWindow window = LogWindow.of(live.current(), task, options);
-    return read(window.owner(), window.options(), sink);
+    return read(window.containerOwner(), window.options(), sink);
   }
 
   private AutoCloseable read(TaskId task, LogOptions options, Sink sink) {
@@ -131,12 +131,12 @@ public final class LogBroker implements TaskLogs {
   private void failUnavailable(String id) {
     LogRequest request = requests.remove(id);
     if (request != null) {
-      interrupt(request, "node " + request.node + " is not available");
+      endIncomplete(request, "node " + request.node + " is not available");
     }
   }
 
   /** Ends the log on another thread, because the sink may block on its client. */
-  private void interrupt(LogRequest request, String reason) {
+  private void endIncomplete(LogRequest request, String reason) {
     blockingExecutor.execute(() -> request.sink.interrupted(INCOMPLETE + reason));
   }
 
@@ -185,7 +185,7 @@ public final class LogBroker implements TaskLogs {
   private void finish(LogRequest request, LogProtocol.Reader reader) {
     String error = reader.error();
     if (!reader.hasEnded()) {
-      interrupt(request, "node " + request.node + " disconnected unexpectedly");
+      endIncomplete(request, "node " + request.node + " disconnected unexpectedly");
     } else {
       blockingExecutor.execute(() -> request.sink.end(error));
     }

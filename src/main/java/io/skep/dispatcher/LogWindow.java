@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * The time range of a container's log that one task has written. Successive tasks that {@linkplain
  * SlotContainers reuse a container} split its log at the times at which they ended.
  *
- * @param owner the latest task to use the container, under whose ID the node knows it
+ * @param containerOwner the latest task to use the container, under whose ID the node knows it
  */
-record LogWindow(TaskId owner, LogOptions options) {
+record LogWindow(TaskId containerOwner, LogOptions options) {
   static LogWindow of(SwarmView view, TaskId id, LogOptions requested) {
     SlotContainers containers = new SlotContainers(view);
     TaskId owner = containers.containerOwner(id);

@@ -58,7 +58,7 @@ public final class NetworkFeed {
   /** The label of services whose tasks see a node's address instead of the client's. */
   static final String MASQUERADE_LABEL = "io.skep.mesh.masquerade";
 
-  private static final int DEFAULT_PORT = 4789;
+  private static final int DEFAULT_VXLAN_PORT = 4789;
 
   private NetworkFeed() {}
 
@@ -73,13 +73,13 @@ public final class NetworkFeed {
             .anyMatch(network -> !shared.ingress().equals(Optional.of(network)));
   }
 
-  public static NetworkUpdate all(SwarmView view) {
+  public static NetworkUpdate fullState(SwarmView view) {
     UpdateBuilder builder = new UpdateBuilder();
-    view.nodes().keySet().forEach(id -> node(view, id).ifPresent(builder.nodes::add));
+    view.nodes().keySet().forEach(id -> peer(view, id).ifPresent(builder.nodes::add));
     view.shared()
         .networks()
         .keySet()
-        .forEach(id -> network(view, id).ifPresent(builder.networks::add));
+        .forEach(id -> overlayNetwork(view, id).ifPresent(builder.networks::add));
     view.services().keySet().forEach(id -> service(view, id).ifPresent(builder.services::add));
     view.tasks().keySet().forEach(id -> task(view, id).ifPresent(builder.tasks::add));
     view.shared().networks().keySet().forEach(id -> builder.tasks.addAll(containers(view, id)));
@@ -89,7 +89,7 @@ public final class NetworkFeed {
   /** Returns an update that makes the node drop all network state that it was sent before. */
   static NetworkUpdate reset(SwarmView view, NodeId node) {
     UpdateBuilder builder = new UpdateBuilder();
-    node(view, node).ifPresent(builder.nodes::add); // An agent waits until it knows its own node.
+    peer(view, node).ifPresent(builder.nodes::add); // An agent waits until it knows its own node.
     return builder.build(view, true);
   }
 
@@ -107,8 +107,8 @@ public final class NetworkFeed {
       switch (event.kind()) {
         case NODE -> {
           NodeId node = new NodeId(id);
-          Optional<Peer> oldPeer = node(before, node);
-          Optional<Peer> newPeer = node(after, node);
+          Optional<Peer> oldPeer = peer(before, node);
+          Optional<Peer> newPeer = peer(after, node);
           builder.add(id, oldPeer, newPeer, builder.nodes::add);
           if (!oldPeer.map(Peer::name).equals(newPeer.map(Peer::name))) {
             tasks.addAll(after.tasksOn(node)); // Task host names may contain the node's name.
@@ -146,11 +146,12 @@ public final class NetworkFeed {
         }
         case SWARM -> {
           // A swarm can adopt a release's new default behavior; task aliases depend on this one.
-          if (before.has(Default.COMPOSE_CONTAINERS) != after.has(Default.COMPOSE_CONTAINERS)) {
+          if (before.hasAdopted(Default.COMPOSE_CONTAINERS)
+              != after.hasAdopted(Default.COMPOSE_CONTAINERS)) {
             tasks.addAll(after.tasks().keySet());
           }
-          if (before.allows(Feature.HOST_MTU) != after.allows(Feature.HOST_MTU)) {
-            after.nodes().keySet().forEach(each -> node(after, each).ifPresent(builder.nodes::add));
+          if (before.supports(Feature.HOST_MTU) != after.supports(Feature.HOST_MTU)) {
+            after.nodes().keySet().forEach(each -> peer(after, each).ifPresent(builder.nodes::add));
           }
         }
         case SECRET,
@@ -171,7 +172,8 @@ public final class NetworkFeed {
       }
     }
     for (NetworkId id : networks) {
-      builder.add(id.value(), network(before, id), network(after, id), builder.networks::add);
+      builder.add(
+          id.value(), overlayNetwork(before, id), overlayNetwork(after, id), builder.networks::add);
       builder.containers(containers(before, id), containers(after, id));
     }
     services.forEach(
@@ -184,10 +186,10 @@ public final class NetworkFeed {
     return builder.build(after, false);
   }
 
-  public static int port(SwarmView view) {
+  public static int overlayPort(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     long port = cluster == null ? 0 : cluster.value().dataPathPort();
-    return port == 0 ? DEFAULT_PORT : (int) port;
+    return port == 0 ? DEFAULT_VXLAN_PORT : (int) port;
   }
 
   private static final class UpdateBuilder {
@@ -218,12 +220,20 @@ public final class NetworkFeed {
 
     NetworkUpdate build(SwarmView view, boolean complete) {
       return new NetworkUpdate(
-          view.index(), complete, false, port(view), nodes, networks, services, tasks, removed);
+          view.index(),
+          complete,
+          false,
+          overlayPort(view),
+          nodes,
+          networks,
+          services,
+          tasks,
+          removed);
     }
   }
 
   /** Returns the node as its peers see it; empty until it has a number in the routing mesh. */
-  public static Optional<Peer> node(SwarmView view, NodeId id) {
+  public static Optional<Peer> peer(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     Optional<Integer> number = view.shared().nodeNumbers().of(id);
     if (node == null || number.isEmpty()) {
@@ -246,13 +256,13 @@ public final class NetworkFeed {
             node.isDown() || disconnected,
             orEmpty(description == null ? null : description.tunnelKey()),
             node.isOutOfReach(),
-            view.allows(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
+            view.supports(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
   }
 
   /** Formats an IPv6 address as the kernel does; empty for one that only its own host can use. */
   private static String normalize(String address) {
     try {
-      return address.contains(":") ? IpBlock.text(IpBlock.first(address + "/128")) : address;
+      return address.contains(":") ? IpBlock.text(IpBlock.firstAddress(address + "/128")) : address;
     } catch (IllegalArgumentException e) {
       return "";
     }
@@ -263,7 +273,7 @@ public final class NetworkFeed {
   }
 
   /** Returns an overlay network as nodes see it; empty for other kinds of network. */
-  public static Optional<OverlayNetwork> network(SwarmView view, NetworkId id) {
+  public static Optional<OverlayNetwork> overlayNetwork(SwarmView view, NetworkId id) {
     Versioned<Network> entry = view.shared().networks().get(id);
     NetworkAddresses addresses = view.shared().addresses().of(id).orElse(null);
     if (entry == null || addresses == null) {
@@ -300,7 +310,7 @@ public final class NetworkFeed {
     FixedAddresses.of(view.shared(), spec).forEach(fixed -> vips.remove(fixed.network().value()));
     Map<String, List<String>> aliases = new TreeMap<>();
     for (NetworkAttachment each : Endpoints.networks(spec)) {
-      NetworkId network = Endpoints.idOf(each.target(), view.shared());
+      NetworkId network = Endpoints.findNetworkId(each.target(), view.shared());
       if (network != null && all.of(network).isPresent()) {
         aliases.put(
             network.value(),

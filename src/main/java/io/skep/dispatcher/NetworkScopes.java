@@ -41,12 +41,12 @@ final class NetworkScopes {
 
   private final int smallSwarmSize;
   private long version;
-  private int port;
+  private int vxlanPort;
   private PMap<String, Peer> nodes = HashTreePMap.empty();
   private PMap<String, OverlayNetwork> networks = HashTreePMap.empty();
   private PMap<String, ServiceEndpoint> services = HashTreePMap.empty();
   private PMap<String, TaskEndpoint> tasks = HashTreePMap.empty();
-  private IdMultimap endpoints = IdMultimap.EMPTY;
+  private IdMultimap endpointsByNetwork = IdMultimap.EMPTY;
 
   /** The tasks that have an address, by node and network. */
   private IdMultimap tasksByNodeAndNetwork = IdMultimap.EMPTY;
@@ -68,7 +68,7 @@ final class NetworkScopes {
     this.smallSwarmSize = smallSwarmSize;
   }
 
-  /** Builds the scopes from the complete state, as returned by {@link NetworkFeed#all}. */
+  /** Builds the scopes from the complete state, as returned by {@link NetworkFeed#fullState}. */
   static NetworkScopes of(NetworkUpdate all, int smallSwarmSize) {
     return new NetworkScopes(smallSwarmSize).with(all);
   }
@@ -81,12 +81,12 @@ final class NetworkScopes {
     next.inIngress = inIngress;
     next.behindMesh = behindMesh;
     next.version = changes.version();
-    next.port = changes.port();
+    next.vxlanPort = changes.port();
     next.nodes = nodes;
     next.networks = networks;
     next.services = services;
     next.tasks = tasks;
-    next.endpoints = endpoints;
+    next.endpointsByNetwork = endpointsByNetwork;
     next.tasksByNodeAndNetwork = tasksByNodeAndNetwork;
     next.nodesByNetwork = nodesByNetwork;
     next.tasksByService = tasksByService;
@@ -99,7 +99,7 @@ final class NetworkScopes {
   }
 
   private void remove(String id) {
-    index(id, false);
+    setIndexed(id, false);
     nodes = nodes.minus(id);
     networks = networks.minus(id);
     services = services.minus(id);
@@ -109,9 +109,9 @@ final class NetworkScopes {
   }
 
   private void put(ServiceEndpoint service) {
-    index(service.id(), false);
+    setIndexed(service.id(), false);
     services = services.plus(service.id(), service);
-    index(service.id(), true);
+    setIndexed(service.id(), true);
     setPublished(service.id(), !service.ports().isEmpty());
   }
 
@@ -119,17 +119,17 @@ final class NetworkScopes {
     if (hasPorts != isPublished(service)) {
       publishedServices =
           hasPorts ? publishedServices.plus(service) : publishedServices.minus(service);
-      tasksOf(service).forEach(task -> index(task, true));
+      tasksOf(service).forEach(task -> setIndexed(task, true));
     }
   }
 
   private void put(TaskEndpoint task) {
     Map<String, String> addresses = new TreeMap<>(task.addresses());
     boolean isInIngress = addresses.keySet().removeIf(this::isIngress);
-    index(task.id(), false);
+    setIndexed(task.id(), false);
     inIngress = isInIngress ? inIngress.plus(task.id()) : inIngress.minus(task.id());
     tasks = tasks.plus(task.id(), withAddresses(task, addresses));
-    index(task.id(), true);
+    setIndexed(task.id(), true);
   }
 
   private boolean isIngress(String id) {
@@ -137,8 +137,9 @@ final class NetworkScopes {
     return network != null && network.ingress();
   }
 
-  private void index(String id, boolean present) {
-    networksOf(id).forEach(network -> endpoints = endpoints.with(network, id, present));
+  private void setIndexed(String id, boolean present) {
+    networksOf(id)
+        .forEach(network -> endpointsByNetwork = endpointsByNetwork.with(network, id, present));
     TaskEndpoint task = tasks.get(id);
     if (task != null) {
       tasksByService = tasksByService.with(task.service(), id, present);
@@ -175,7 +176,7 @@ final class NetworkScopes {
 
   /** The ids of the services and tasks in a network. */
   Set<String> endpointsIn(String network) {
-    return endpoints.get(network);
+    return endpointsByNetwork.get(network);
   }
 
   Set<String> nodes() {
@@ -246,7 +247,7 @@ final class NetworkScopes {
   }
 
   /** Returns the nodes that need a service or task; {@code everyNode} if all need it. */
-  Stream<String> audience(String id, Supplier<Stream<String>> everyNode) {
+  Stream<String> nodesThatNeed(String id, Supplier<Stream<String>> everyNode) {
     TaskEndpoint task = tasks.get(id);
     if (isPublished(id) || (task != null && servesMesh(task))) {
       return everyNode.get();
@@ -269,7 +270,7 @@ final class NetworkScopes {
         version,
         true,
         false,
-        port,
+        vxlanPort,
         peersOf(node).stream().map(nodes::get).filter(Objects::nonNull).toList(),
         networks.keySet().stream().flatMap(id -> networkFor(node, id).stream()).toList(),
         ids.stream().flatMap(id -> serviceFor(node, id).stream()).toList(),

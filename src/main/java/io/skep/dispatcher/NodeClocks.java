@@ -33,21 +33,21 @@ public final class NodeClocks {
   public NodeClocks() {}
 
   /** A clock's highest offset in milliseconds, in the current and the previous window. */
-  private record Estimate(long currentMax, long previousMax, int samples, int agreed) {
+  private record Estimate(long currentMax, long previousMax, int samples, int agreeingSamples) {
     static final Estimate NONE = new Estimate(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
 
-    Estimate with(long ahead) {
+    Estimate withSample(long offsetMillis) {
       long known = Math.max(currentMax, previousMax);
       int agreeing =
-          ahead - TOLERANCE_MILLIS > known
+          offsetMillis - TOLERANCE_MILLIS > known
               ? 1
-              : agreed + (ahead + TOLERANCE_MILLIS < known ? 0 : 1);
+              : agreeingSamples + (offsetMillis + TOLERANCE_MILLIS < known ? 0 : 1);
       return samples % WINDOW_SIZE == 0
-          ? new Estimate(ahead, currentMax, samples + 1, agreeing)
-          : new Estimate(Math.max(currentMax, ahead), previousMax, samples + 1, agreeing);
+          ? new Estimate(offsetMillis, currentMax, samples + 1, agreeing)
+          : new Estimate(Math.max(currentMax, offsetMillis), previousMax, samples + 1, agreeing);
     }
 
-    Duration offsets() {
+    Duration offset() {
       return Duration.ofMillis(Math.max(currentMax, previousMax));
     }
   }
@@ -55,7 +55,7 @@ public final class NodeClocks {
   /** Adds one sample: {@code sentAt} is by the node's clock, {@code receivedAt} by ours. */
   void addSample(NodeId node, Instant sentAt, Instant receivedAt) {
     long ahead = Duration.between(receivedAt, sentAt).toMillis();
-    estimates.merge(node, Estimate.NONE.with(ahead), (old, first) -> old.with(ahead));
+    estimates.merge(node, Estimate.NONE.withSample(ahead), (old, first) -> old.withSample(ahead));
   }
 
   void forget(NodeId node) {
@@ -71,8 +71,8 @@ public final class NodeClocks {
     Map<NodeId, Duration> ahead = new HashMap<>();
     estimates.forEach(
         (node, estimate) -> {
-          if (estimate.agreed() >= MIN_AGREEING_SAMPLES) {
-            ahead.put(node, estimate.offsets());
+          if (estimate.agreeingSamples() >= MIN_AGREEING_SAMPLES) {
+            ahead.put(node, estimate.offset());
           }
         });
     return ahead;

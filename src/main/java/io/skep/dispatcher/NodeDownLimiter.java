@@ -34,14 +34,14 @@ final class NodeDownLimiter {
   }
 
   /** Returns the timed-out nodes that may be marked down now. The silent ones include them. */
-  List<NodeId> admit(List<NodeId> due, int silent, int watched, long now) {
-    if (silent == 0) {
+  List<NodeId> admit(List<NodeId> timedOut, int silentCount, int notDownCount, long now) {
+    if (silentCount == 0) {
       markedDown.clear();
       intervalEnd = now;
     }
-    int all = watched + markedDown.size();
-    int count = due.size();
-    if (count > 0 && interval > 0 && 2 * (silent + markedDown.size()) > all) {
+    int all = notDownCount + markedDown.size();
+    int count = timedOut.size();
+    if (count > 0 && interval > 0 && 2 * (silentCount + markedDown.size()) > all) {
       if (now - intervalEnd >= 0) {
         intervalEnd = now + interval;
         remainingQuota = Math.max(1, all / DOWN_RATIO);
@@ -49,7 +49,7 @@ final class NodeDownLimiter {
       count = Math.min(count, remainingQuota);
       remainingQuota -= count;
     }
-    List<NodeId> admitted = due.stream().sorted().limit(count).toList();
+    List<NodeId> admitted = timedOut.stream().sorted().limit(count).toList();
     markedDown.addAll(admitted);
     return admitted;
   }

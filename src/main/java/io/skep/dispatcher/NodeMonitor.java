@@ -50,7 +50,7 @@ final class NodeMonitor {
   private final Commands commands;
   private final InstantSource clock;
   private final IdSource ids;
-  private final LongSupplier nanos;
+  private final LongSupplier nanoTime;
   private final BiConsumer<SentCommand, CompletionStage<CommandResult>> onSent;
   private final FailureDetector failureDetector;
   private final ConditionDebouncer debouncer;
@@ -63,16 +63,16 @@ final class NodeMonitor {
       Commands commands,
       InstantSource clock,
       IdSource ids,
-      LongSupplier nanos,
+      LongSupplier nanoTime,
       FailureDetectorSettings settings,
       BiConsumer<SentCommand, CompletionStage<CommandResult>> onSent) {
     this.commands = commands;
     this.clock = clock;
     this.ids = ids;
-    this.nanos = nanos;
+    this.nanoTime = nanoTime;
     this.onSent = onSent;
     this.debouncer = new ConditionDebouncer(settings);
-    this.failureDetector = new FailureDetector(settings, nanos.getAsLong());
+    this.failureDetector = new FailureDetector(settings, nanoTime.getAsLong());
   }
 
   /**
@@ -84,11 +84,11 @@ final class NodeMonitor {
         .forEach(
             (id, node) -> {
               if (!node.value().isDown()) {
-                failureDetector.inherit(id, nanos.getAsLong());
+                failureDetector.expectInherited(id, nanoTime.getAsLong());
               }
               node.value()
                   .condition(NodeCondition.Type.DUPLICATE_IDENTITY)
-                  .ifPresent(condition -> onConditionObserved(id, condition));
+                  .ifPresent(condition -> onDetectedByLeader(id, condition));
             });
   }
 
@@ -96,7 +96,7 @@ final class NodeMonitor {
   void onEvent(LoggedEvent event) {
     switch (event.recorded().event()) {
       case NodeEvent.NodeJoined joined ->
-          failureDetector.expect(new NodeId(event.id()), nanos.getAsLong());
+          failureDetector.expect(new NodeId(event.id()), nanoTime.getAsLong());
       case NodeEvent.NodeRemoved removed -> forget(new NodeId(event.id()));
       default -> {
         // Other events do not change which nodes are watched.
@@ -128,7 +128,7 @@ final class NodeMonitor {
     if (stopping.contains(node)) {
       return; // sent before the daemon began to stop, but received later
     }
-    long now = nanos.getAsLong();
+    long now = nanoTime.getAsLong();
     failureDetector.recordMessage(node, now);
     Node known = view.node(node).map(Versioned::value).orElse(null);
     if (known == null || known.isReady() || leaving.contains(node)) {
@@ -147,7 +147,7 @@ final class NodeMonitor {
 
   void onConditionsReported(SwarmView view, NodeId id, List<NodeCondition> conditions) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
-    if (node == null || !view.allows(Feature.NODE_CONDITIONS)) {
+    if (node == null || !view.supports(Feature.NODE_CONDITIONS)) {
       return;
     }
     List<NodeCondition> all =
@@ -156,17 +156,17 @@ final class NodeMonitor {
             .map(NodeCondition::sanitized)
             .toList();
     debouncer
-        .report(id, node, all, nanos.getAsLong())
+        .report(id, node, all, nanoTime.getAsLong())
         .ifPresent(next -> send(id, Principal.node(id), "conditions", new SetNodeConditions(next)));
   }
 
-  void onConditionObserved(NodeId id, NodeCondition condition) {
-    debouncer.observe(id, condition, nanos.getAsLong());
+  void onDetectedByLeader(NodeId id, NodeCondition condition) {
+    debouncer.observe(id, condition, nanoTime.getAsLong());
   }
 
   private String flappingMessage(NodeId node, Duration hold) {
     return FLAPPING_PREFIX
-        + failureDetector.recentFailureCount(node, nanos.getAsLong())
+        + failureDetector.recentFailureCount(node, nanoTime.getAsLong())
         + " times recently: ready again if it stays up for "
         + Math.max(1, hold.toSeconds())
         + " s";
@@ -191,7 +191,7 @@ final class NodeMonitor {
   /** Handles a Skep daemon that stops and will return: its tasks keep running; it gets no more. */
   void onStopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
-      failureDetector.recordStopping(node, nanos.getAsLong());
+      failureDetector.recordStopping(node, nanoTime.getAsLong());
       boolean isPromoted =
           view.node(node)
               .map(Versioned::value)
@@ -200,7 +200,7 @@ final class NodeMonitor {
       String message =
           isPromoted
               ? NodeStatus.PROMOTED
-              : "its daemon was stopped; " + NodeStatus.TASKS_KEPT_SUFFIX;
+              : "its daemon was stopped; " + NodeStatus.DAEMON_DOWN_SUFFIX;
       setStatus(node, Principal.node(node), "stopping", NodeState.UNKNOWN, message);
     }
   }
@@ -208,7 +208,7 @@ final class NodeMonitor {
   /** Returns the silent nodes whose hosts should be probed, with their addresses. */
   Map<NodeId, String> hostsToProbe(SwarmView view) {
     Map<NodeId, String> silent = new HashMap<>();
-    for (NodeId node : failureDetector.nodesToProbe(nanos.getAsLong())) {
+    for (NodeId node : failureDetector.nodesToProbe(nanoTime.getAsLong())) {
       view.node(node)
           .map(entry -> entry.value().status().address())
           .ifPresent(address -> silent.put(node, address));
@@ -217,23 +217,23 @@ final class NodeMonitor {
   }
 
   Duration timeUntilNextCheck() {
-    return failureDetector.timeUntilNextCheck(nanos.getAsLong());
+    return failureDetector.timeUntilNextCheck(nanoTime.getAsLong());
   }
 
   /** Handles a node that has left the swarm and runs no tasks any more. */
   void onLeft(NodeId node) {
     forget(node);
-    setStatus(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT);
+    setStatus(node, Principal.node(node), "leave", NodeState.DOWN, NodeStatus.LEFT_SWARM_MESSAGE);
   }
 
   /** Records which nodes have become silent, have lost only their daemon, or are down. */
   void check(SwarmView view, LifeSigns signs) {
-    failureDetector.setPace(Frame.Pace.of(view.nodes().size()));
+    failureDetector.setHeartbeatPace(Frame.Pace.forNodeCount(view.nodes().size()));
     Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
     LifeSigns adjusted =
         new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn, signs.rebooted());
     for (FailureDetector.Transition transition :
-        failureDetector.check(nanos.getAsLong(), adjusted, heartbeatPeriod(view))) {
+        failureDetector.check(nanoTime.getAsLong(), adjusted, heartbeatPeriod(view))) {
       Node node = view.node(transition.node()).map(Versioned::value).orElse(null);
       boolean down = transition.stage() == FailureDetector.Stage.DOWN;
       if (node != null && (down || !(node.isDown() || node.isLeaving()))) {
@@ -243,7 +243,7 @@ final class NodeMonitor {
             "silence",
             down ? NodeState.DOWN : NodeState.UNKNOWN,
             transition.stage() == FailureDetector.Stage.AWAY // only the daemon is gone
-                ? transition.reason() + "; " + NodeStatus.TASKS_KEPT_SUFFIX
+                ? transition.reason() + "; " + NodeStatus.DAEMON_DOWN_SUFFIX
                 : transition.reason());
       }
     }
@@ -252,7 +252,7 @@ final class NodeMonitor {
   /** Watches a node again if its failure could not be stored, so that it is reported again. */
   void onNotStored(SentCommand sent) {
     if (sent.command() instanceof SetNodeStatus set && !NodeState.READY.is(set.status().state())) {
-      failureDetector.expect(sent.node(), nanos.getAsLong());
+      failureDetector.expect(sent.node(), nanoTime.getAsLong());
     }
   }
 

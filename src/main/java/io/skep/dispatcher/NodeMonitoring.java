@@ -12,15 +12,15 @@ import java.util.function.Supplier;
  *
  * @param unreachable supplies the nodes that gossip cannot reach now; must not block
  * @param hosts probes the hosts of nodes that send no heartbeats
- * @param tasks creates the prober that checks which tasks still run on those hosts
+ * @param taskProber creates the prober that checks which tasks still run on those hosts
  * @param clocks estimates the nodes' clock offsets from the timestamps of heartbeats
  */
 public record NodeMonitoring(
     Supplier<Set<NodeId>> unreachable,
     HostProbe hosts,
-    Supplier<TaskProber> tasks,
+    Supplier<TaskProber> taskProber,
     FailureDetectorSettings settings,
-    LongSupplier nanos,
+    LongSupplier nanoTime,
     NodeClocks clocks) {
   /** Returns the production setup: gossip, TCP probes of hosts, and UDP probes of tasks. */
   public static NodeMonitoring withGossip(

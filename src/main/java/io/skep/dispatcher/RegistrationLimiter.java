@@ -31,7 +31,7 @@ final class RegistrationLimiter {
     inProgress.clear();
   }
 
-  void admit(Consumer<ActorRef<AgentMessage>> admitted) {
+  void admitWaiting(Consumer<ActorRef<AgentMessage>> admitted) {
     while (inProgress.size() < maxConcurrent && !waiting.isEmpty()) {
       ActorRef<AgentMessage> next = waiting.iterator().next();
       waiting.remove(next);

@@ -1,12 +1,12 @@
 package io.skep.dispatcher;
 
 import io.skep.dispatcher.SessionEvent.Admitted;
+import io.skep.dispatcher.SessionEvent.ConnectionEvent;
 import io.skep.dispatcher.SessionEvent.End;
-import io.skep.dispatcher.SessionEvent.Reregister;
+import io.skep.dispatcher.SessionEvent.LeadershipLost;
+import io.skep.dispatcher.SessionEvent.NewDispatcher;
 import io.skep.dispatcher.SessionEvent.Send;
-import io.skep.dispatcher.SessionEvent.Suspend;
 import io.skep.dispatcher.SessionEvent.Tick;
-import io.skep.dispatcher.SessionEvent.Wire;
 import io.skep.model.NodeId;
 import io.skep.protocol.AgentMessage;
 import io.skep.protocol.AgentMessage.Assignments;
@@ -46,7 +46,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private static final int MAX_PENDING_REQUESTS = 100;
 
   private final NodeId node;
-  private final FrameStream.Out out;
+  private final FrameStream.Sender out;
   private final ActorRef<SessionServer.Message> sessionServer;
   private final TimerScheduler<AgentMessage> timers;
   private final SessionSettings settings;
@@ -67,7 +67,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       ActorContext<AgentMessage> context,
       TimerScheduler<AgentMessage> timers,
       NodeId node,
-      FrameStream.Out out,
+      FrameStream.Sender out,
       ActorRef<SessionServer.Message> sessionServer,
       SessionSettings settings) {
     super(context);
@@ -83,7 +83,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
 
   static Behavior<AgentMessage> create(
       NodeId node,
-      FrameStream.Out out,
+      FrameStream.Sender out,
       ActorRef<SessionServer.Message> sessionServer,
       SessionSettings settings) {
     return Behaviors.setup(
@@ -95,15 +95,15 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   @Override
   public Receive<AgentMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Wire.class, wire -> onWire(wire.event()))
+        .onMessage(ConnectionEvent.class, wire -> onConnectionEvent(wire.event()))
         .onMessage(Assignments.class, this::onAssignments)
         .onMessage(AgentMessage.Networks.class, it -> sendAll(FrameCodec.split(it.update())))
         .onMessage(AgentMessage.Ask.class, this::onAsk)
         .onMessage(ReportsStored.class, stored -> send(new Frame.Stored(stored.batch())))
         .onMessage(RegisterAgain.class, again -> onReregister())
         .onMessage(Admitted.class, this::onAdmitted)
-        .onMessage(Reregister.class, again -> onReregister())
-        .onMessage(Suspend.class, suspend -> onSuspend())
+        .onMessage(NewDispatcher.class, again -> onReregister())
+        .onMessage(LeadershipLost.class, suspend -> onLeadershipLost())
         .onMessage(Send.class, message -> onSend(message.frame()))
         .onMessage(End.class, end -> end(end.reason()))
         .onMessage(Tick.class, this::onTick)
@@ -111,7 +111,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
         .build();
   }
 
-  private Behavior<AgentMessage> onWire(FrameStream.Event event) {
+  private Behavior<AgentMessage> onConnectionEvent(FrameStream.Event event) {
     return switch (event) {
       case Opened opened -> acknowledged(this, opened.done());
       case Received received -> acknowledged(onFrame(received.frame()), received.done());
@@ -182,7 +182,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
               node, getContext().getSelf(), heartbeat.at(), heartbeat.conditions()));
     } else if (!heartbeat.conditions().isEmpty()) {
       sessionServer.tell(
-          new SessionServer.Unwell(node, getContext().getSelf(), heartbeat.conditions()));
+          new SessionServer.NodeUnhealthy(node, getContext().getSelf(), heartbeat.conditions()));
     }
     boolean due = System.nanoTime() - lastSentNanos >= interval.toNanos() / 4;
     return due ? send(new Frame.Heartbeat(true)) : this;
@@ -232,7 +232,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
       return end("the agent claims to be another node");
     }
     pendingRegistration = register;
-    sessionServer.tell(new SessionServer.Admit(node, getContext().getSelf()));
+    sessionServer.tell(new SessionServer.RequestAdmission(node, getContext().getSelf()));
     return this;
   }
 
@@ -262,7 +262,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return send(new Frame.Again());
   }
 
-  private Behavior<AgentMessage> onSuspend() {
+  private Behavior<AgentMessage> onLeadershipLost() {
     dispatcher = null;
     pendingRegistration = null;
     return this;

@@ -27,7 +27,7 @@ final class ScopedChanges {
   private final NetworkScopes before;
   private final NetworkScopes after;
   private final NetworkUpdate changes;
-  private final Supplier<Stream<String>> everyNode;
+  private final Supplier<Stream<String>> allNodeIds;
 
   /** Per node, the IDs of the services and tasks that may have changed for it. */
   private final Map<String, Set<String>> dirtyEndpoints = new HashMap<>();
@@ -45,7 +45,7 @@ final class ScopedChanges {
   private final Map<String, OverlayNetwork> networksForAll = new LinkedHashMap<>();
 
   /** Per node, the networks that it may have started to need. */
-  private final Map<String, Set<String>> entered = new HashMap<>();
+  private final Map<String, Set<String>> enteredNetworks = new HashMap<>();
 
   private final List<String> removedNetworks = new ArrayList<>();
 
@@ -53,11 +53,11 @@ final class ScopedChanges {
       NetworkScopes before,
       NetworkScopes after,
       NetworkUpdate changes,
-      Supplier<Stream<String>> everyNode) {
+      Supplier<Stream<String>> allNodeIds) {
     this.before = before;
     this.after = after;
     this.changes = changes;
-    this.everyNode = everyNode;
+    this.allNodeIds = allNodeIds;
   }
 
   /** Returns the update for each node for which something has changed. */
@@ -65,8 +65,8 @@ final class ScopedChanges {
       NetworkScopes before,
       NetworkScopes after,
       NetworkUpdate changes,
-      Supplier<Stream<String>> everyNode) {
-    return new ScopedChanges(before, after, changes, everyNode).updates();
+      Supplier<Stream<String>> allNodeIds) {
+    return new ScopedChanges(before, after, changes, allNodeIds).updates();
   }
 
   private Map<String, NetworkUpdate> updates() {
@@ -75,13 +75,13 @@ final class ScopedChanges {
         .filter(each -> !after.isLarge() || each.ingress() || before.networks().contains(each.id()))
         .forEach(each -> networksForAll.put(each.id(), each));
     if (!networksForAll.isEmpty() || !removedNetworks.isEmpty()) {
-      everyNode.get().forEach(this::dirtyEndpointsOf);
+      allNodeIds.get().forEach(this::dirtyEndpointsOf);
     }
     changes.nodes().forEach(node -> markNode(node.id()));
     changes.removed().stream().filter(before.nodes()::contains).forEach(this::markNode);
     if (before.isLarge() != after.isLarge()) {
-      everyNode.get().forEach(node -> dirtyPeersOf(node).addAll(after.nodes()));
-      everyNode.get().forEach(node -> entered.put(node, new HashSet<>(after.networks())));
+      allNodeIds.get().forEach(node -> dirtyPeersOf(node).addAll(after.nodes()));
+      allNodeIds.get().forEach(node -> enteredNetworks.put(node, new HashSet<>(after.networks())));
     }
     changes.services().forEach(service -> markEndpoint(service.id()));
     changes.tasks().forEach(task -> markEndpoint(task.id()));
@@ -95,7 +95,7 @@ final class ScopedChanges {
   private void markNode(String id) {
     boolean forAll = before.isKnownToAll(id) || after.isKnownToAll(id);
     (forAll
-            ? everyNode.get()
+            ? allNodeIds.get()
             : Stream.concat(before.peersOf(id).stream(), after.peersOf(id).stream()))
         .forEach(node -> dirtyPeersOf(node).add(id));
     if (after.isLarge() && !before.nodes().contains(id)) {
@@ -104,17 +104,17 @@ final class ScopedChanges {
   }
 
   private void markEndpoint(String id) {
-    markForAudience(id);
+    markWhereNeeded(id);
     if (before.isPublished(id) != after.isPublished(id)) {
-      after.tasksOf(id).forEach(this::markForAudience);
+      after.tasksOf(id).forEach(this::markWhereNeeded);
     }
     before.task(id).ifPresent(task -> markNetworks(task, before, after));
     after.task(id).ifPresent(task -> markNetworks(task, after, before));
   }
 
-  private void markForAudience(String id) {
-    before.audience(id, everyNode).forEach(node -> dirtyEndpointsOf(node).add(id));
-    after.audience(id, everyNode).forEach(node -> dirtyEndpointsOf(node).add(id));
+  private void markWhereNeeded(String id) {
+    before.nodesThatNeed(id, allNodeIds).forEach(node -> dirtyEndpointsOf(node).add(id));
+    after.nodesThatNeed(id, allNodeIds).forEach(node -> dirtyEndpointsOf(node).add(id));
     Stream.concat(before.task(id).stream(), after.task(id).stream())
         .map(TaskEndpoint::node)
         .filter(
@@ -143,7 +143,7 @@ final class ScopedChanges {
         dirtyEndpointsOf(task.node()).addAll(inside.endpointsIn(network));
         if (after.isLarge()) {
           markPeers(task.node(), inside.nodesIn(network));
-          entered.computeIfAbsent(task.node(), key -> new HashSet<>()).add(network);
+          enteredNetworks.computeIfAbsent(task.node(), key -> new HashSet<>()).add(network);
         }
       }
     }
@@ -158,7 +158,7 @@ final class ScopedChanges {
     List<TaskEndpoint> tasks = new ArrayList<>();
     List<String> removed = new ArrayList<>(removedNetworks);
     Map<String, OverlayNetwork> networks = new LinkedHashMap<>(networksForAll);
-    for (String id : entered.getOrDefault(node, Set.of())) {
+    for (String id : enteredNetworks.getOrDefault(node, Set.of())) {
       after.networkFor(node, id).ifPresent(network -> networks.put(id, network));
     }
     List<Peer> nodes = new ArrayList<>();

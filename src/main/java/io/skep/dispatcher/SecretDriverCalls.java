@@ -70,14 +70,14 @@ final class SecretDriverCalls {
       DriverSecret secret = call.secret();
       switch (call.result()) {
         case SecretAnswer.Value(String base64) ->
-            payloads.add(new Payload(secret.object(), base64, secret.templating()));
+            payloads.add(new Payload(secret.persistenceId(), base64, secret.templating()));
         case SecretAnswer.Failure(String message) -> {
           return dependencies.withPayloads(
               List.of(), new DriverSupply(List.of(), secret.failure(message)));
         }
       }
     }
-    List<String> objects = calls.stream().map(call -> call.secret().object()).toList();
+    List<String> objects = calls.stream().map(call -> call.secret().persistenceId()).toList();
     return dependencies.withPayloads(payloads, new DriverSupply(objects, null));
   }
 }

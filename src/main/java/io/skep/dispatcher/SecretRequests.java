@@ -3,7 +3,7 @@ package io.skep.dispatcher;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
 import io.skep.model.Immutable;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.SecretId;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PayloadSpec;
@@ -28,7 +28,7 @@ final class SecretRequests {
   private SecretRequests() {}
 
   /** A secret with a driver. Its persistence ID has the form {@code secret|ID}. */
-  record DriverSecret(String object, PayloadSpec spec) {
+  record DriverSecret(String persistenceId, PayloadSpec spec) {
     String driver() {
       return Objects.requireNonNullElse(name(spec.driver()), "");
     }
@@ -81,8 +81,8 @@ final class SecretRequests {
         labels.getOrDefault(PayloadSpec.VERSION_OF_LABEL, String.valueOf(secret.spec().name())),
         labels,
         container.hostname(),
-        OneOff.owner(task.serviceId()).value(),
-        OneOff.ownerName(task.serviceName()),
+        OneOffNames.originService(task.serviceId()).value(),
+        OneOffNames.originName(task.serviceName()),
         task.serviceLabels(),
         task.id().value(),
         task.name(),

@@ -9,16 +9,16 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** The messages that a {@link RemoteAgent} session receives besides the dispatcher's. */
 sealed interface SessionEvent extends AgentMessage {
   /** An event of the session's connection. */
-  record Wire(FrameStream.Event event) implements SessionEvent {}
+  record ConnectionEvent(FrameStream.Event event) implements SessionEvent {}
 
   /** The session may register with this dispatcher now. */
   record Admitted(ActorRef<DispatcherMessage> dispatcher) implements SessionEvent {}
 
   /** There is a new dispatcher, with which the agent must register again. */
-  record Reregister() implements SessionEvent {}
+  record NewDispatcher() implements SessionEvent {}
 
   /** This manager has lost the leadership and can accept no reports. */
-  record Suspend() implements SessionEvent {}
+  record LeadershipLost() implements SessionEvent {}
 
   record Send(Frame frame) implements SessionEvent {}
 

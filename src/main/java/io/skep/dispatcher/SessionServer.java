@@ -1,11 +1,11 @@
 package io.skep.dispatcher;
 
 import io.skep.dispatcher.SessionEvent.Admitted;
+import io.skep.dispatcher.SessionEvent.ConnectionEvent;
 import io.skep.dispatcher.SessionEvent.End;
-import io.skep.dispatcher.SessionEvent.Reregister;
+import io.skep.dispatcher.SessionEvent.LeadershipLost;
+import io.skep.dispatcher.SessionEvent.NewDispatcher;
 import io.skep.dispatcher.SessionEvent.Send;
-import io.skep.dispatcher.SessionEvent.Suspend;
-import io.skep.dispatcher.SessionEvent.Wire;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.model.EntityKind;
@@ -72,7 +72,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   record Ask(NodeId node, AgentMessage.Ask question) implements Message {}
 
   record Open(
-      NodeId node, String address, FrameStream.Out out, ActorRef<ActorRef<AgentMessage>> replyTo)
+      NodeId node, String address, FrameStream.Sender out, ActorRef<ActorRef<AgentMessage>> replyTo)
       implements Message {}
 
   private record CheckSession(NodeId node, String address, ActorRef<SessionHolders.Outcome> replyTo)
@@ -81,10 +81,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   record GossipReport(NodeId node, Frame.Neighbours neighbours) implements Message {}
 
   /** The conditions (faults) of an unhealthy node, accepted even if it has not registered. */
-  record Unwell(NodeId node, ActorRef<AgentMessage> session, List<NodeCondition> conditions)
+  record NodeUnhealthy(NodeId node, ActorRef<AgentMessage> session, List<NodeCondition> conditions)
       implements Message {}
 
-  record Admit(NodeId node, ActorRef<AgentMessage> session) implements Message {}
+  record RequestAdmission(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
   record RegistrationDone(ActorRef<AgentMessage> session) implements Message {}
 
@@ -127,9 +127,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         ViewListener.of(
             EnumSet.of(EntityKind.NODE, EntityKind.SWARM),
             (view, events) -> context.getSelf().tell(new Changed(view, events)));
-    this.pace = Frame.Pace.of(live.addListener(listener).nodes().size());
+    this.pace = Frame.Pace.forNodeCount(live.addListener(listener).nodes().size());
     this.policyFingerprint = PolicyFingerprint.of(live);
-    this.hasCells = live.current().nodes().size() > GossipCells.MAX_CELL_SIZE;
+    this.hasCells = live.current().nodes().size() > GossipCells.MAX_CELL_WORKERS;
   }
 
   /** Creates the actor, which acts as a follower until it receives {@link Lead}. */
@@ -154,7 +154,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
                 (ActorRef<ActorRef<AgentMessage>> replyTo) -> new Open(peer, address, out, replyTo),
                 FrameStream.OPEN_TIMEOUT,
                 system.scheduler()),
-        Wire::new);
+        ConnectionEvent::new);
   }
 
   /** Asks the leader whether it would accept a session of the node from this IP address. */
@@ -173,10 +173,10 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         .onMessage(Open.class, this::open)
         .onMessage(CheckSession.class, this::checkSession)
         .onMessage(GossipReport.class, this::onGossipReport)
-        .onMessage(Unwell.class, this::unwell)
+        .onMessage(NodeUnhealthy.class, this::unwell)
         .onMessage(Ended.class, this::ended)
-        .onMessage(Admit.class, this::admit)
-        .onMessage(RegistrationDone.class, settled -> onRegistrationDone(settled.session()))
+        .onMessage(RequestAdmission.class, this::admit)
+        .onMessage(RegistrationDone.class, done -> onRegistrationDone(done.session()))
         .onMessage(Lead.class, this::lead)
         .onMessage(Follow.class, follow -> follow())
         .onMessage(ManagersChanged.class, this::onManagersChanged)
@@ -279,14 +279,14 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     if (session == null || all == null) {
       return;
     }
-    int cell = GossipCells.of(live.current(), node); // cell 0 has the managers
+    int cell = GossipCells.cellOf(live.current(), node); // cell 0 has the managers
     String seed = cell == 0 ? all.gossip() : null;
     session.tell(
         new Send(
             new Frame.Managers(
                 all.term(), all.leader(), seed, all.managers(), all.ids(), all.defaults())));
     if (cell != 0 && dispatcher != null) {
-      session.tell(new Send(cells.cellFrame(cell)));
+      session.tell(new Send(cells.seedMessage(cell)));
     }
   }
 
@@ -298,7 +298,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> unwell(Unwell unwell) {
+  private Behavior<Message> unwell(NodeUnhealthy unwell) {
     if (dispatcher != null && unwell.session().equals(sessions.get(unwell.node()))) {
       dispatcher.tell(new DispatcherMessage.Unhealthy(unwell.node(), unwell.conditions()));
     }
@@ -326,7 +326,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return onRegistrationDone(ended.session());
   }
 
-  private Behavior<Message> admit(Admit admit) {
+  private Behavior<Message> admit(RequestAdmission admit) {
     if (dispatcher != null && admit.session().equals(sessions.get(admit.node()))) {
       registrationLimiter.enqueue(admit.session());
     }
@@ -342,7 +342,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private Behavior<Message> admitWaiting() {
     ActorRef<DispatcherMessage> currentDispatcher = dispatcher;
     if (currentDispatcher != null) {
-      registrationLimiter.admit(
+      registrationLimiter.admitWaiting(
           session -> {
             // Frees the registration slot even if the session never registers.
             timers.startSingleTimer(session, new RegistrationDone(session), REGISTRATION_TIMEOUT);
@@ -361,7 +361,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
             session.tell(new End("another host is this node"));
           } else {
             session.tell(
-                isUnknownNode(node) ? new End("not a node of this swarm") : new Reregister());
+                isUnknownNode(node) ? new End("not a node of this swarm") : new NewDispatcher());
           }
         });
     return this;
@@ -372,7 +372,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     cells.clear();
     clocks = new Frame.Clocks(List.of());
     registrationLimiter.clear();
-    sessions.values().forEach(session -> session.tell(new Suspend()));
+    sessions.values().forEach(session -> session.tell(new LeadershipLost()));
     return this;
   }
 
@@ -390,12 +390,12 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> onSendFrame(SendFrame tell) {
-    ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(tell.node());
+  private Behavior<Message> onSendFrame(SendFrame message) {
+    ActorRef<AgentMessage> session = dispatcher == null ? null : sessions.get(message.node());
     if (session != null) {
-      session.tell(new Send(tell.frame()));
+      session.tell(new Send(message.frame()));
     }
-    tell.replyTo().tell(session != null);
+    message.replyTo().tell(session != null);
     return this;
   }
 
@@ -411,12 +411,12 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   }
 
   private Behavior<Message> changed(Changed changed) {
-    Frame.Pace next = Frame.Pace.of(changed.view().nodes().size());
+    Frame.Pace next = Frame.Pace.forNodeCount(changed.view().nodes().size());
     if (!next.equals(pace)) {
       pace = next;
       sessions.values().forEach(this::sendPace);
     }
-    if (hasCells != (changed.view().nodes().size() > GossipCells.MAX_CELL_SIZE)) {
+    if (hasCells != (changed.view().nodes().size() > GossipCells.MAX_CELL_WORKERS)) {
       hasCells = !hasCells;
       cells.clear();
       sessions.keySet().forEach(this::sendManagersAndCell);

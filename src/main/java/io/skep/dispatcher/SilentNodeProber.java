@@ -72,7 +72,7 @@ final class SilentNodeProber implements AutoCloseable {
     return view.node(node)
             .filter(it -> it.value().release().supports(Feature.TASK_PROBES))
             .isPresent()
-        && NetworkFeed.node(view, node).filter(peer -> !peer.down()).isPresent()
+        && NetworkFeed.peer(view, node).filter(peer -> !peer.down()).isPresent()
         && runningTasks(view, node).stream()
             .map(id -> view.task(id).orElseThrow().value())
             .anyMatch(task -> task.isRunnable() && !task.heldAddresses().isEmpty());
@@ -89,9 +89,9 @@ final class SilentNodeProber implements AutoCloseable {
 
   private static Optional<Target> target(SwarmView view, NodeId node) {
     List<String> tasks = runningTasks(view, node).stream().map(TaskId::value).toList();
-    return NetworkFeed.node(view, node)
+    return NetworkFeed.peer(view, node)
         .map(Peer::address)
-        .flatMap(address -> Target.of(address, NetworkFeed.port(view), tasks));
+        .flatMap(address -> Target.of(address, NetworkFeed.overlayPort(view), tasks));
   }
 
   @Override

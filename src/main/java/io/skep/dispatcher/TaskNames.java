@@ -3,7 +3,7 @@ package io.skep.dispatcher;
 import io.skep.entity.task.Task;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ContainerStatus;
@@ -82,12 +82,12 @@ final class TaskNames {
   private static List<String> composeAliases(SwarmView view, Task task) {
     SlotAddresses addresses = new SlotAddresses(view);
     if (!ComposeService.hasComposeBehaviour(task.spec())
-        || OneOff.isOneOff(task.serviceId())
+        || OneOffNames.isOneOff(task.serviceId())
         || addresses.isBehindVirtualIp(task)) {
       return List.of();
     }
     Set<String> names = new LinkedHashSet<>();
-    if (addresses.appliesTo(task)) {
+    if (addresses.resolvesToTask(task)) {
       List<List<String>> byNetwork =
           Objects.requireNonNullElse(task.spec().networks(), List.<NetworkAttachment>of()).stream()
               .map(network -> Objects.requireNonNullElse(network.aliases(), List.<String>of()))

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public sealed interface EntityMessage<C> {
   /** A command with its metadata; answered by {@link Decided} with the same number. */
-  record Order<C>(long number, C command, Meta meta, ActorRef<Decided> replyTo)
+  record Envelope<C>(long number, C command, Meta meta, ActorRef<Decided> replyTo)
       implements EntityMessage<C> {}
 
   /** Stops the actor; its state stays in the journal. */
@@ -18,6 +18,6 @@ public sealed interface EntityMessage<C> {
   /** Sent by the actor to itself when its state was read from {@link KnownState}, not replayed. */
   record Resume<C>() implements EntityMessage<C> {}
 
-  /** The reply to the {@link Order} with this number. */
+  /** The reply to the {@link Envelope} with this number. */
   record Decided(long number, CommandResult outcome) {}
 }

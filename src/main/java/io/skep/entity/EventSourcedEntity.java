@@ -1,7 +1,7 @@
 package io.skep.entity;
 
 import io.skep.entity.EntityMessage.Decided;
-import io.skep.entity.EntityMessage.Order;
+import io.skep.entity.EntityMessage.Envelope;
 import io.skep.entity.EntityMessage.Passivate;
 import io.skep.entity.EntityMessage.Resume;
 import io.skep.model.Decision;
@@ -115,7 +115,7 @@ public final class EventSourcedEntity<C, E, S>
   public CommandHandler<EntityMessage<C>, Recorded<E>, S> commandHandler() {
     return (state, message) ->
         switch (message) {
-          case Order<C> order -> ready ? decide(state, order) : Effect().stash();
+          case Envelope<C> envelope -> ready ? decide(state, envelope) : Effect().stash();
           case Resume<C> resume -> {
             ready = true;
             yield Effect().unstashAll();
@@ -124,26 +124,28 @@ public final class EventSourcedEntity<C, E, S>
         };
   }
 
-  private Effect<Recorded<E>, S> decide(S state, Order<C> order) {
-    Decision<E> decision = decider.decide(orInitialState(state), order.command());
+  private Effect<Recorded<E>, S> decide(S state, Envelope<C> envelope) {
+    Decision<E> decision = decider.decide(orInitialState(state), envelope.command());
     return switch (decision) {
-      case Accepted<E> accepted -> store(order, accepted.events());
+      case Accepted<E> accepted -> store(envelope, accepted.events());
       case Refused<E> refused -> {
-        order.replyTo().tell(new Decided(order.number(), new CommandResult.Refused(refused.why())));
+        envelope
+            .replyTo()
+            .tell(new Decided(envelope.number(), new CommandResult.Refused(refused.rejection())));
         yield Effect().none();
       }
     };
   }
 
-  private Effect<Recorded<E>, S> store(Order<C> order, List<E> events) {
-    Decided done = new Decided(order.number(), new CommandResult.Done(!events.isEmpty()));
+  private Effect<Recorded<E>, S> store(Envelope<C> envelope, List<E> events) {
+    Decided done = new Decided(envelope.number(), new CommandResult.Done(!events.isEmpty()));
     if (events.isEmpty()) {
-      order.replyTo().tell(done);
+      envelope.replyTo().tell(done);
       return Effect().none();
     }
     List<Recorded<E>> recorded =
-        events.stream().map(event -> new Recorded<>(order.meta(), event)).toList();
-    return Effect().persist(recorded).thenRun(state -> order.replyTo().tell(done));
+        events.stream().map(event -> new Recorded<>(envelope.meta(), event)).toList();
+    return Effect().persist(recorded).thenRun(state -> envelope.replyTo().tell(done));
   }
 
   @Override

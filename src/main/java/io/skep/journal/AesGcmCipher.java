@@ -41,24 +41,25 @@ public final class AesGcmCipher implements PayloadCipher {
 
   @Override
   public byte[] seal(byte[] payload, String context) {
-    var sealed = new byte[PREFIX_BYTES + payload.length + TAG_BITS / 8];
-    sealed[0] = KEY_NUMBER;
-    writeNextNonce(sealed);
+    var encrypted = new byte[PREFIX_BYTES + payload.length + TAG_BITS / 8];
+    encrypted[0] = KEY_NUMBER;
+    writeNextNonce(encrypted);
     try {
       var cipher = borrowCipher();
-      cipher.init(Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
+      cipher.init(
+          Cipher.ENCRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, encrypted, 1, NONCE_BYTES));
       cipher.updateAAD(context.getBytes(StandardCharsets.UTF_8));
-      cipher.doFinal(payload, 0, payload.length, sealed, PREFIX_BYTES);
+      cipher.doFinal(payload, 0, payload.length, encrypted, PREFIX_BYTES);
       idleCiphers.offer(cipher);
-      return sealed;
+      return encrypted;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM could not encrypt the payload of " + context, e);
     }
   }
 
   @Override
-  public byte[] open(byte[] sealed, String context) {
-    if (sealed.length < PREFIX_BYTES + TAG_BITS / 8 || sealed[0] != KEY_NUMBER) {
+  public byte[] open(byte[] encrypted, String context) {
+    if (encrypted.length < PREFIX_BYTES + TAG_BITS / 8 || encrypted[0] != KEY_NUMBER) {
       throw new EventUnreadableException(
           context
               + ": encrypted with an unknown key or truncated (expected: key "
@@ -67,9 +68,10 @@ public final class AesGcmCipher implements PayloadCipher {
     }
     try {
       var cipher = borrowCipher();
-      cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, sealed, 1, NONCE_BYTES));
+      cipher.init(
+          Cipher.DECRYPT_MODE, key, new GCMParameterSpec(TAG_BITS, encrypted, 1, NONCE_BYTES));
       cipher.updateAAD(context.getBytes(StandardCharsets.UTF_8));
-      var payload = cipher.doFinal(sealed, PREFIX_BYTES, sealed.length - PREFIX_BYTES);
+      var payload = cipher.doFinal(encrypted, PREFIX_BYTES, encrypted.length - PREFIX_BYTES);
       idleCiphers.offer(cipher);
       return payload;
     } catch (GeneralSecurityException e) {
@@ -78,14 +80,14 @@ public final class AesGcmCipher implements PayloadCipher {
     }
   }
 
-  private void writeNextNonce(byte[] sealed) {
+  private void writeNextNonce(byte[] encrypted) {
     long number = counter.getAndIncrement();
     if (number >= COUNTER_LIMIT) {
       throw new IllegalStateException("2^40 payloads were encrypted since the start: restart");
     }
-    System.arraycopy(noncePrefix, 0, sealed, 1, RANDOM_BYTES);
+    System.arraycopy(noncePrefix, 0, encrypted, 1, RANDOM_BYTES);
     for (int i = 0; i < NONCE_BYTES - RANDOM_BYTES; i++) {
-      sealed[1 + RANDOM_BYTES + i] = (byte) (number >>> (8 * i));
+      encrypted[1 + RANDOM_BYTES + i] = (byte) (number >>> (8 * i));
     }
   }
 

@@ -82,18 +82,24 @@ public final class EventSerializer extends SerializerWithStringManifest {
   }
 
   @Override
-  public Object fromBinary(byte[] bytes, String text) throws NotSerializableException {
-    var written = Manifest.parse(text);
-    var type = EventManifests.typeOf(written.name());
+  public Object fromBinary(byte[] bytes, String manifestText) throws NotSerializableException {
+    var writtenManifest = Manifest.parse(manifestText);
+    var type = EventManifests.typeOf(writtenManifest.name());
     int current = EventManifests.of(type).version();
-    if (written.version() > current) {
+    if (writtenManifest.version() > current) {
       throw new NotSerializableException(
-          "event form: " + text + " (expected: version <= " + current + "); a newer Skep wrote it");
+          "event form: "
+              + manifestText
+              + " (expected: version <= "
+              + current
+              + "); a newer Skep wrote it");
     }
     try {
-      return written.version() == current ? read(bytes, type) : migrate(bytes, written, type);
+      return writtenManifest.version() == current
+          ? read(bytes, type)
+          : migrate(bytes, writtenManifest, type);
     } catch (IOException e) {
-      throw new UncheckedIOException(text + " cannot be read", e);
+      throw new UncheckedIOException(manifestText + " cannot be read", e);
     }
   }
 
@@ -107,9 +113,11 @@ public final class EventSerializer extends SerializerWithStringManifest {
     }
   }
 
-  private Recorded<?> migrate(byte[] bytes, Manifest written, Class<?> type) throws IOException {
+  private Recorded<?> migrate(byte[] bytes, Manifest writtenManifest, Class<?> type)
+      throws IOException {
     JsonNode metaAndEvent = CBOR.readTree(bytes);
-    var event = migrations.migrate(written, EventManifests.of(type).version(), metaAndEvent.get(1));
+    var event =
+        migrations.migrate(writtenManifest, EventManifests.of(type).version(), metaAndEvent.get(1));
     return new Recorded<>(
         CBOR.treeToValue(metaAndEvent.get(0), Meta.class), CBOR.treeToValue(event, type));
   }

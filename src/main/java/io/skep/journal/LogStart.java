@@ -13,10 +13,10 @@ public record LogStart(long index, long writtenAt) {
   public static final LogStart NONE = new LogStart(0, 0);
 
   /** The Pekko persistence ID of the {@link #placeholder} event. */
-  public static final String PERSISTENCE_ID = "skep|start";
+  public static final String PLACEHOLDER_ID = "skep|start";
 
   /** Returns what readers get instead of the archived event; its payload is this record. */
   public StoredEvent placeholder() {
-    return StoredEvent.of(index, 0, Instant.ofEpochMilli(writtenAt), PERSISTENCE_ID, 0, this);
+    return StoredEvent.of(index, 0, Instant.ofEpochMilli(writtenAt), PLACEHOLDER_ID, 0, this);
   }
 }

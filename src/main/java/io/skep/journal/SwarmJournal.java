@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  * event-sourced object, such as a service; an index is a position in the log. Thread-safe.
  */
 public interface SwarmJournal extends AutoCloseable {
-  /** The journal's subdirectory of ballast files, for {@link #releaseReserve}. */
+  /** The journal's subdirectory of ballast files, for {@link #releaseDiskReserve}. */
   String RESERVE_DIRECTORY = "reserve";
 
   EventLog log();
@@ -31,20 +31,20 @@ public interface SwarmJournal extends AutoCloseable {
   Managers managers();
 
   /** Why writes are currently refused; empty if they are accepted. */
-  Optional<JournalUnavailableException> unavailable();
+  Optional<JournalUnavailableException> whyUnavailable();
 
   /**
    * Releases reserved disk space so that a journal with a full disk can accept a request that may
    * free space. Completes immediately if the disk is not full, and otherwise when the journal can
    * write again or the attempt has failed; never completes exceptionally.
    */
-  default CompletionStage<Void> releaseReserve() {
+  default CompletionStage<Void> releaseDiskReserve() {
     return CompletableFuture.completedStage(null);
   }
 
   /**
    * How long the oldest pending write has been waiting. Zero if there is none, or if this journal
-   * reports slow writes through {@link #unavailable} instead.
+   * reports slow writes through {@link #whyUnavailable} instead.
    */
   default Duration oldestWriteAge() {
     return Duration.ZERO;
@@ -117,13 +117,15 @@ public interface SwarmJournal extends AutoCloseable {
   }
 
   /** The bytes of stored events, without removed payloads; empty if not stored on this manager. */
-  default OptionalLong bytes() {
+  default OptionalLong storedBytes() {
     return OptionalLong.empty();
   }
 
-  /** Like {@link #bytes}, but without unflushed data, which grows when payloads are removed. */
+  /**
+   * Like {@link #storedBytes}, but without unflushed data, which grows when payloads are removed.
+   */
   default OptionalLong flushedBytes() {
-    return bytes();
+    return storedBytes();
   }
 
   /** Refuses new writes and fails the waiting ones. */
@@ -132,7 +134,7 @@ public interface SwarmJournal extends AutoCloseable {
 
   /** Why the external database does not accept events; empty if it does or none is used. */
   default Optional<String> databaseProblem() {
-    return unavailable()
+    return whyUnavailable()
         .filter(
             why -> why.isPermanent() || why.reason() == JournalUnavailableException.Reason.DATABASE)
         .map(Throwable::getMessage);

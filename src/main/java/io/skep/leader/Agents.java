@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Connects the leader's dispatcher, which assigns tasks, to the agents of all nodes. */
 public interface Agents {
   /** Called when this node becomes the leader; agents must register with the dispatcher. */
-  void lead(ActorRef<DispatcherMessage> dispatcher);
+  void onLeadership(ActorRef<DispatcherMessage> dispatcher);
 
-  default void broadcastWrongClocks(List<Frame.Clock> clocks) {}
+  default void broadcastClockSkew(List<Frame.Clock> clocks) {}
 
-  default void follow() {}
+  default void onLeadershipLost() {}
 }

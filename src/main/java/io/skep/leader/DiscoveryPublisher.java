@@ -30,7 +30,7 @@ final class DiscoveryPublisher {
     for (Discovery backend : addresses.isEmpty() ? List.<Discovery>of() : backends) {
       try {
         // A swarm forked from another's backup must not overwrite that swarm's addresses.
-        if (view.current().separatedAfter() > 0) {
+        if (view.current().forkIndex() > 0) {
           backend.announceUnlessTaken(addresses);
         } else {
           backend.announce(addresses);

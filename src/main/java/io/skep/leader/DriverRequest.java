@@ -69,7 +69,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     return volume.attachmentOn(node()).orElseThrow();
   }
 
-  private VolumeHandle handle(Map<String, String> secretValues) {
+  private VolumeHandle volumeHandle(Map<String, String> secretValues) {
     return new VolumeHandle(
         call.volume(),
         volume.spec().driver(),
@@ -87,9 +87,10 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
             .map(Grant::task)
             .toList();
     return call.step() == VolumeStep.MOUNT
-        ? new AgentQuestion.MountVolume(handle(secrets.values()), version, call.tasks(), writers)
+        ? new AgentQuestion.MountVolume(
+            volumeHandle(secrets.values()), version, call.tasks(), writers)
         : new AgentQuestion.UnmountVolume(
-            handle(Map.of()), version, call.tasks(), !writers.isEmpty(), node());
+            volumeHandle(Map.of()), version, call.tasks(), !writers.isEmpty(), node());
   }
 
   /** Converts the node's answer to an event; empty if the node did not attempt the call. */
@@ -130,17 +131,19 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
       }
       case ATTACH ->
           new VolumeEvent.VolumeAttached(
-              node(), driver.attach(handle(secrets.values()), attachment().host().driverId()));
+              node(),
+              driver.attach(volumeHandle(secrets.values()), attachment().host().driverId()));
       case DETACH -> {
         // FENCING: the node has not confirmed the unmount, so only a detach can cut it off.
-        boolean detached = driver.detach(handle(secrets.values()), attachment().host().driverId());
+        boolean detached =
+            driver.detach(volumeHandle(secrets.values()), attachment().host().driverId());
         yield !detached && volume.detaches() && attachment().phase() == Attachment.Phase.FENCING
             ? call.failureEvent(
                 "driver " + volume.spec().driver() + " can no longer detach volumes")
             : new VolumeEvent.VolumeDetached(node());
       }
       case DELETE -> {
-        driver.delete(handle(secrets.values()));
+        driver.delete(volumeHandle(secrets.values()));
         yield new VolumeEvent.VolumeRemoved(true); // true: with its data
       }
       case MOUNT, UNMOUNT -> throw new IllegalStateException("not for the leader: " + call);

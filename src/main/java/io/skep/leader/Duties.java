@@ -2,12 +2,12 @@ package io.skep.leader;
 
 import io.skep.audit.history.DisplayNames;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.output.LastOutput;
+import io.skep.audit.output.FailedTaskOutput;
 import io.skep.audit.retention.HistoryArchiver;
 import io.skep.audit.retention.Retention;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.trail.AuditTrail;
-import io.skep.audit.trail.TrailConfig;
+import io.skep.audit.trail.AuditTrailConfig;
 import io.skep.audit.webhook.Webhooks;
 import io.skep.automation.AutomationProblem;
 import io.skep.automation.CronPlanner;
@@ -22,13 +22,13 @@ import io.skep.dispatcher.NodeMonitoring;
 import io.skep.external.csi.VolumeDrivers;
 import io.skep.external.registry.LoginCheck;
 import io.skep.journal.SwarmJournal;
+import io.skep.leader.nodework.ComposeTakeOvers;
 import io.skep.leader.nodework.DataMoves;
 import io.skep.leader.nodework.ImagePrefetcher;
 import io.skep.leader.nodework.ImageReplicator;
 import io.skep.leader.nodework.ImageSender;
 import io.skep.leader.nodework.NodeWork;
 import io.skep.leader.nodework.NodeWorkDriver;
-import io.skep.leader.nodework.TakeOvers;
 import io.skep.leader.term.Term;
 import io.skep.membership.discovery.Discovery;
 import io.skep.model.TaskId;
@@ -89,9 +89,9 @@ public final class Duties {
       RateLimitedRefusalLog refusals,
       RetentionSettings retention,
       HistoryArchiver.LocalContext archive,
-      Optional<TrailConfig> trail,
+      Optional<AuditTrailConfig> trail,
       List<Discovery> discovery,
-      CompletionStage<LastOutput> output,
+      CompletionStage<FailedTaskOutput> output,
       AgentQuestions questions,
       Function<LiveView, Runnable> packetSizes,
       TransferProgress progress) {}
@@ -135,7 +135,7 @@ public final class Duties {
     daemon.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
     all.addAll(orchestration(term, manager.monitoring(), manager.agents(), daemon.secretDrivers()));
     all.add(planner("deployments", term, new DeploymentPlanner(term.limits())));
-    all.add(nodeWork("take-overs", term, manager, () -> List.of(new TakeOvers(term))));
+    all.add(nodeWork("take-overs", term, manager, () -> List.of(new ComposeTakeOvers(term))));
     all.add(planner("schedules", term, new CronPlanner(term.limits())));
     daemon.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
     daemon.automation().ifPresent(sources -> all.add(imageTracker(term, sources)));
@@ -234,7 +234,8 @@ public final class Duties {
                 term.decrypter(),
                 drivers,
                 monitoring),
-        dispatcher -> new Duty.Connection(() -> agents.lead(dispatcher), agents::follow));
+        dispatcher ->
+            new Duty.Connection(() -> agents.onLeadership(dispatcher), agents::onLeadershipLost));
   }
 
   private static Duty<?> autoscaler(Term term, AutomationSources sources) {
@@ -292,7 +293,7 @@ public final class Duties {
         () -> {
           if (wrong.update(
               manager.clocks().skewedClocks(), new DisplayNames(term.view().current()))) {
-            manager.agents().broadcastWrongClocks(wrong.current());
+            manager.agents().broadcastClockSkew(wrong.current());
           }
         };
     return Duty.of("clocks", _ -> PeriodicDuty.nonBlocking(CLOCK_CHECK_INTERVAL, compare));
@@ -329,7 +330,7 @@ public final class Duties {
                       new Retention(
                           manager.journal(),
                           term.view(),
-                          term.timed(),
+                          term.commandsWithTimeout(),
                           manager.retention(),
                           manager.archive(),
                           term.clock(),
@@ -344,7 +345,7 @@ public final class Duties {
         new Webhooks.Context(
             term.view(),
             new EventHistory(manager.journal().log()),
-            term.timed(),
+            term.commandsWithTimeout(),
             term.decrypter(),
             term.clock(),
             term.ids());
@@ -366,12 +367,12 @@ public final class Duties {
             ThreadedDuty.of(
                 failed -> {
                   CompletionStage<Runnable> stopAction =
-                      manager.output().thenApply(output -> output.lead(failed));
+                      manager.output().thenApply(output -> output.startOnLeader(failed));
                   return () -> stopAction.thenAccept(Runnable::run);
                 }));
   }
 
-  private static Duty<?> trail(Term term, ManagerContext manager, TrailConfig config) {
+  private static Duty<?> trail(Term term, ManagerContext manager, AuditTrailConfig config) {
     return Duty.of(
         "trail",
         report ->

@@ -56,7 +56,7 @@ public final class LeaderCommands implements Commands {
     }
   }
 
-  public boolean hasLeader() {
+  public boolean acceptsCommands() {
     return target != null;
   }
 
@@ -135,33 +135,34 @@ public final class LeaderCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
-    return dispatch(commands -> commands.request(id, command, meta));
+  public CompletionStage<CommandResult> idempotentRequest(
+      String id, RequestCommand command, Meta meta) {
+    return dispatch(commands -> commands.idempotentRequest(id, command, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> refusal(
+  public CompletionStage<CommandResult> recordRefusal(
       String requestId, CommandRefused refused, Meta meta) {
-    return dispatch(commands -> commands.refusal(requestId, refused, meta));
+    return dispatch(commands -> commands.recordRefusal(requestId, refused, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
-    return dispatch(commands -> commands.history(event, meta));
+  public CompletionStage<CommandResult> recordRetention(HistoryEvent event, Meta meta) {
+    return dispatch(commands -> commands.recordRetention(event, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
-    return dispatch(commands -> commands.access(change, meta));
+  public CompletionStage<CommandResult> changeAccess(AccessEvent change, Meta meta) {
+    return dispatch(commands -> commands.changeAccess(change, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
-    return dispatch(commands -> commands.exec(id, entered, meta));
+  public CompletionStage<CommandResult> recordExec(String id, ContainerEntered entered, Meta meta) {
+    return dispatch(commands -> commands.recordExec(id, entered, meta));
   }
 
   @Override
-  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
-    return dispatch(commands -> commands.data(id, event, meta));
+  public CompletionStage<CommandResult> recordVolumeData(String id, DataEvent event, Meta meta) {
+    return dispatch(commands -> commands.recordVolumeData(id, event, meta));
   }
 }

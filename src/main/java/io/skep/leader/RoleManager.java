@@ -200,9 +200,9 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
     if (before == null || member == null) {
       return null;
     }
-    Reachability after = member.leads() ? Reachability.REACHABLE : member.reachability();
+    Reachability after = member.isLeader() ? Reachability.REACHABLE : member.reachability();
     return new ManagerStatus(
-        member.leads(),
+        member.isLeader(),
         after == Reachability.UNKNOWN ? before.reachability() : after.toString(),
         before.address());
   }

@@ -4,9 +4,9 @@ import io.skep.command.CommandContext;
 import io.skep.command.CreationFastPath;
 import io.skep.command.EntityCommands;
 import io.skep.command.EntityRouter;
+import io.skep.command.InitialEntityStates;
 import io.skep.command.PendingResults;
 import io.skep.command.SwarmClock;
-import io.skep.command.ViewStates;
 import io.skep.journal.SwarmJournal;
 import io.skep.leader.term.Term;
 import io.skep.model.Decrypter;
@@ -47,7 +47,7 @@ public final class TermActors {
    * commands may wait for one entity or lock.
    */
   public record Settings(
-      Duration entityIdle, int maximumWaiting, Duration commandTimeout, Limits limits) {}
+      Duration entityIdleTimeout, int maxQueuedCommands, Duration commandTimeout, Limits limits) {}
 
   /**
    * Creates the behavior for one term; it stops if the entities stop, as no duty works without
@@ -77,7 +77,7 @@ public final class TermActors {
                   dependencies.settings().limits());
           RunningDuties duties =
               RunningDuties.start(context, dependencies.duties().apply(term), term.clock());
-          leaderCommands.setTarget(term.timed()); // commands with a timeout
+          leaderCommands.setTarget(term.commandsWithTimeout()); // commands with a timeout
           duties.open();
           dutiesListener.accept(duties);
           return Behaviors.receive(Void.class)
@@ -97,15 +97,16 @@ public final class TermActors {
       ActorContext<?> context, Dependencies dependencies, LiveView view) {
     Settings settings = dependencies.settings();
     SwarmJournal journal = dependencies.journal();
-    PendingResults pendingAnswers = new PendingResults();
+    PendingResults pendingResults = new PendingResults();
     CreationFastPath firstWrites = new CreationFastPath(journal::writeFirstEvents);
     ActorRef<EntityRouter.Message> router =
         context.spawn(
             EntityRouter.create(
-                settings.entityIdle(),
-                settings.maximumWaiting(),
-                pendingAnswers,
-                new ViewStates(view, journal.log()::lastIndex, journal.log()::isPartlyArchived),
+                settings.entityIdleTimeout(),
+                settings.maxQueuedCommands(),
+                pendingResults,
+                new InitialEntityStates(
+                    view, journal.log()::lastIndex, journal.log()::isPartlyArchived),
                 firstWrites),
             "entities",
             DispatcherSelector.fromConfig("skep-entities-dispatcher"));
@@ -113,14 +114,14 @@ public final class TermActors {
     return EntityCommands.withoutTimeout(
         router,
         firstWrites,
-        pendingAnswers,
+        pendingResults,
         new CommandContext(
             view,
             journal.log()::lastIndex,
-            () -> journal.unavailable().map(Throwable::getMessage),
+            () -> journal.whyUnavailable().map(Throwable::getMessage),
             settings.limits(),
             dependencies.clock()::stamp),
         managers -> journal.managers().isQuorum(member -> managers.test(new NodeId(member))),
-        settings.maximumWaiting());
+        settings.maxQueuedCommands());
   }
 }

@@ -13,12 +13,12 @@ import java.util.function.Consumer;
  * when the loop stops, which cancels delayed work that has not started.
  */
 public record VirtualThreadWorkers(
-    String name, Consumer<Throwable> onFailure, CompletableFuture<?> stopped) implements Workers {
+    String name, Consumer<Throwable> onUncaught, CompletableFuture<?> stopped) implements Workers {
   @Override
   public void start(Duration delay, Runnable work) {
     Thread.ofVirtual()
         .name(name)
-        .uncaughtExceptionHandler((_, cause) -> onFailure.accept(cause))
+        .uncaughtExceptionHandler((_, cause) -> onUncaught.accept(cause))
         .start(
             () -> {
               await(stopped, delay);

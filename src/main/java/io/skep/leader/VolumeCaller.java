@@ -118,7 +118,7 @@ final class VolumeCaller {
     checkQueued.set(false);
     SwarmView view = term.view().current();
     for (VolumeCall call : loop.startDueCalls(view, elapsed())) {
-      long deadline = System.nanoTime() + VolumeLoop.LEASE.toNanos();
+      long deadline = System.nanoTime() + VolumeLoop.CALL_TIMEOUT.toNanos();
       context.pipeToSelf(
           CompletableFuture.supplyAsync(
               () -> execute(view, call, deadline), Thread.ofVirtual().name("volume-call")::start),
@@ -152,7 +152,7 @@ final class VolumeCaller {
             .orElse(request.version());
     Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(cause));
     CommandResult stored =
-        join(term.commands().volume(call.volume(), call.record(outcome.get()), meta));
+        join(term.commands().volume(call.volume(), call.recordCommand(outcome.get()), meta));
     if (outcome.get() instanceof VolumeEvent.VolumeFailed) {
       return VolumeLoop.Result.FAILED;
     }
@@ -163,9 +163,9 @@ final class VolumeCaller {
 
   /** Whether this manager still leads, and the call is still due after all committed events. */
   private boolean isStillDue(VolumeCall call) {
-    OptionalLong length = join(confirmLeadership.get());
-    return length.isPresent()
-        && VolumeCalls.due(join(term.view().whenReached(length.getAsLong())), call.volume())
+    OptionalLong lastIndex = join(confirmLeadership.get());
+    return lastIndex.isPresent()
+        && VolumeCalls.due(join(term.view().whenReached(lastIndex.getAsLong())), call.volume())
             .contains(call);
   }
 

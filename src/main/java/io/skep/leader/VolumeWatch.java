@@ -9,7 +9,7 @@ import io.skep.leader.term.Term;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -75,7 +75,7 @@ final class VolumeWatch implements ViewListener {
     this.agents = agents;
     this.onFailure = onFailure;
     this.leaderSince = term.clock().instant();
-    this.thread = threads().unstarted(this::run);
+    this.thread = threadBuilder().unstarted(this::run);
   }
 
   /** Starts the checks, and returns an action that stops them. */
@@ -90,7 +90,7 @@ final class VolumeWatch implements ViewListener {
     };
   }
 
-  private Thread.Builder threads() {
+  private Thread.Builder threadBuilder() {
     return Thread.ofVirtual()
         .name("volume-watch")
         .uncaughtExceptionHandler((_, why) -> onFailure.accept(why));
@@ -108,7 +108,7 @@ final class VolumeWatch implements ViewListener {
   }
 
   private static Stream<NodeId> affectedNodes(SwarmView view, LoggedEvent logged) {
-    LocalData data = new LocalData(view);
+    LocalData localData = new LocalData(view);
     return switch (logged.recorded().event()) {
       case TaskEvent.TaskStatusChanged _ ->
           view.task(new TaskId(logged.id())).map(Versioned::value).stream()
@@ -117,7 +117,7 @@ final class VolumeWatch implements ViewListener {
                       view.shared()
                           .localVolumes()
                           .namesByService()
-                          .containsKey(OneOff.ownerName(task.serviceName())))
+                          .containsKey(OneOffNames.originName(task.serviceName())))
               .filter(task -> task.status().isWaiting() || task.state().isAfter(TaskState.READY))
               .flatMap(task -> Stream.ofNullable(task.nodeId()));
       case NodeEvent.NodeStatusChanged _ -> Stream.of(new NodeId(logged.id()));
@@ -130,10 +130,11 @@ final class VolumeWatch implements ViewListener {
               .flatMap(
                   name ->
                       Stream.concat(
-                          data.of(name).stream().map(record -> data.currentNode(record.host())),
+                          localData.recordsOf(name).stream()
+                              .map(record -> localData.currentNode(record.host())),
                           view.shared().homes().of(name).values().stream()
                               .flatMap(slot -> slot.homes().stream())
-                              .map(data::currentNode)));
+                              .map(localData::currentNode)));
       default -> Stream.empty();
     };
   }
@@ -192,7 +193,7 @@ final class VolumeWatch implements ViewListener {
             >= (isFast ? FAST_INTERVAL : INTERVAL).minus(MIN_DELAY).toNanos()) {
       List<ExpectedVolume> expected =
           new ExpectedVolumes(new LocalData(view)).forNode(node, records, unrecorded);
-      Thread checker = threads().start(() -> check(node, records, expected, view.index()));
+      Thread checker = threadBuilder().start(() -> check(node, records, expected, view.index()));
       int fastChecksLeft =
           last == null || isChanged ? FAST_CHECKS : Math.max(0, last.fastChecksLeft() - 1);
       if (expected.isEmpty()) {
@@ -218,8 +219,9 @@ final class VolumeWatch implements ViewListener {
           new RecordUpdates(new LocalData(term.view().current()), node, leaderSince, now)
               .eventsFor(records, findings)) {
         var _ =
-            term.timed() // Commands with a timeout.
-                .data(term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))
+            term.commandsWithTimeout() // Commands with a timeout.
+                .recordVolumeData(
+                    term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))
                 .toCompletableFuture()
                 .join();
       }

@@ -116,7 +116,7 @@ public final class Gossip implements AutoCloseable {
 
   /** Joins the seed at this address, unless already done. */
   public void joinSeed(GossipAddress seed) {
-    submit(() -> seedNode.follow(seed, instance));
+    submit(() -> seedNode.useSeed(seed, instance));
   }
 
   /** Leaves the current Pekko cluster, and stays alone until a seed is named. */
@@ -136,7 +136,7 @@ public final class Gossip implements AutoCloseable {
 
   /** Removes a node that has left the swarm from the members. To be called on the leader. */
   public void remove(NodeId node) {
-    submit(() -> instance.view().addresses(node).forEach(instance::down));
+    submit(() -> instance.view().memberAddresses(node).forEach(instance::down));
   }
 
   private void submit(Runnable task) {
@@ -155,7 +155,7 @@ public final class Gossip implements AutoCloseable {
   }
 
   private void publish(MembershipView view) {
-    Map<NodeId, Liveness> current = Map.copyOf(view.nodes());
+    Map<NodeId, Liveness> current = Map.copyOf(view.livenessByNode());
     if (!current.equals(nodes)) {
       LOG.info("gossip: {}, {} nodes", changes(current), current.size());
       departed = departedNodes(current.keySet(), view.equals(MembershipView.EMPTY));

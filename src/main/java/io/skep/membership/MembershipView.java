@@ -20,7 +20,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
   }
 
   /** A restarted node may have several members; it is reachable if one of them is. */
-  Map<NodeId, Liveness> nodes() {
+  Map<NodeId, Liveness> livenessByNode() {
     Map<NodeId, Liveness> nodes = new TreeMap<>();
     for (Member member : members.values()) {
       if (isActive(member)) {
@@ -34,7 +34,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
     return nodes;
   }
 
-  boolean isReachableAt(Address address) {
+  boolean hasReachableMemberAt(Address address) {
     return members.values().stream()
         .anyMatch(each -> each.address().equals(address) && isActive(each) && isReachable(each));
   }
@@ -71,7 +71,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         && isReachable(other);
   }
 
-  List<Address> addresses(NodeId node) {
+  List<Address> memberAddresses(NodeId node) {
     return members.values().stream()
         .filter(each -> node(each).equals(node.value()))
         .map(Member::address)

@@ -24,7 +24,7 @@ final class SeedNode {
     join(instance);
   }
 
-  void follow(GossipAddress address, GossipInstance instance) {
+  void useSeed(GossipAddress address, GossipInstance instance) {
     Address next = address.toPekkoAddress(GossipSystem.NAME);
     if (instance.isAt(next)) {
       becomeSeed(instance);
@@ -57,7 +57,7 @@ final class SeedNode {
   /** Whether the seed has not been a reachable member for too long. */
   boolean hasLostSeed(GossipInstance instance) {
     Address target = seed;
-    if (target == null || !instance.hasJoined() || instance.view().isReachableAt(target)) {
+    if (target == null || !instance.hasJoined() || instance.view().hasReachableMemberAt(target)) {
       seedMissingSinceNanos = null;
       return false;
     }

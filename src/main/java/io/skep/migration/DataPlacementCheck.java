@@ -22,7 +22,7 @@ record DataPlacementCheck(List<String> warnings, List<String> refusals) {
   }
 
   private void add(String name, SlotHosts slots) {
-    Inventory source = slots.source();
+    Inventory source = slots.sourceSwarm();
     slots.labelledHosts().values().stream()
         .distinct()
         .filter(host -> source.nodes().stream().noneMatch(it -> it.hostname().equals(host)))

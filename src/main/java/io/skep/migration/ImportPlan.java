@@ -62,7 +62,9 @@ public record ImportPlan(
     return new VolumeCopies(
         source,
         target,
-        scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.detached() : Set.of(),
+        scope instanceof ImportScope.HostByHost hostByHost
+            ? hostByHost.detachedVolumes()
+            : Set.of(),
         secret -> target.secrets().containsKey(secret) || hasContent(secret));
   }
 

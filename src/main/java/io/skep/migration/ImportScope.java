@@ -10,9 +10,9 @@ public sealed interface ImportScope {
    * The old swarm keeps running, so by default only services that can run in both are copied.
    *
    * @param named the services to copy; empty for the default selection
-   * @param detached the cluster volumes that the user declares to be attached to no node
+   * @param detachedVolumes the cluster volumes that the user declares to be attached to no node
    */
-  record HostByHost(Set<String> named, Set<String> detached) implements ImportScope {}
+  record HostByHost(Set<String> named, Set<String> detachedVolumes) implements ImportScope {}
 
   /** The old swarm has stopped all tasks. The paths are mounts assumed to be on shared storage. */
   record WholeSwarm(List<String> sharedPaths) implements ImportScope {}

@@ -81,7 +81,7 @@ public record Inventory(
     }
 
     /** Whether its restart policy can leave a slot permanently without a task. */
-    boolean mayEnd() {
+    boolean mayStopRestarting() {
       RestartPolicy policy = RestartPolicy.of(spec.taskTemplate());
       return !policy.alwaysRestarts() || policy.attemptLimit() > 0;
     }
@@ -97,12 +97,12 @@ public record Inventory(
 
     /** Whether it has had tasks and the swarm starts no more, as after a one-shot command. */
     boolean hasEnded() {
-      return !tasks.isEmpty() && mayEnd() && liveSlots() == 0;
+      return !tasks.isEmpty() && mayStopRestarting() && liveSlots() == 0;
     }
 
     /** Whether some of its replicas have ended permanently while others are live. */
     boolean hasPartlyEnded() {
-      return mayEnd() && liveSlots() > 0 && liveSlots() < spec.replicas().orElse(0L);
+      return mayStopRestarting() && liveSlots() > 0 && liveSlots() < spec.replicas().orElse(0L);
     }
   }
 

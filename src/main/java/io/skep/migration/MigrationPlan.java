@@ -35,7 +35,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
 
   public static MigrationPlan of(
       Inventory source, Set<String> suppliedSecrets, ImportScope.WholeSwarm scope) {
-    Inventory joined =
+    Inventory emptyTarget =
         new Inventory(
             new TreeMap<>(),
             new TreeMap<>(),
@@ -46,7 +46,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
             new TreeMap<>());
     // Plan as if all secret values were supplied, so that one run shows all refusals.
     List<ImportStep> steps =
-        new ImportPlan(source, joined, source.secrets().keySet(), scope)
+        new ImportPlan(source, emptyTarget, source.secrets().keySet(), scope)
             .steps(FoundData.EMPTY).stream()
                 .filter(step -> step.kind() != EntityKind.NODE)
                 .map(

@@ -14,7 +14,7 @@ public final class MigrationSteps {
   private MigrationSteps() {}
 
   /** The steps of {@code skep migrate start}, in their order. */
-  public enum Start {
+  public enum StartStep {
     AWAIT_HOSTS,
     RECORD_PAUSING,
     PAUSE_DOCKER,
@@ -41,7 +41,7 @@ public final class MigrationSteps {
   }
 
   /** The steps of {@code skep migrate back}, which returns the host to Docker Swarm. */
-  public enum Back {
+  public enum ReturnStep {
 
     /** Restores the availability that Docker Swarm's nodes had before they were paused. */
     ACTIVATE_DOCKER,
@@ -60,21 +60,25 @@ public final class MigrationSteps {
   }
 
   /** Returns the remaining start steps; none if the host is returning to Docker Swarm. */
-  public static List<Start> start(Stage stage) {
+  public static List<StartStep> start(Stage stage) {
     return switch (stage) {
-      case PLANNED -> from(Start.AWAIT_HOSTS);
-      case PAUSING -> from(Start.PAUSE_DOCKER);
-      case STOPPING -> from(Start.STOP_TASKS);
-      case LEAVING -> from(Start.LEAVE_DOCKER);
+      case PLANNED -> from(StartStep.AWAIT_HOSTS);
+      case PAUSING -> from(StartStep.PAUSE_DOCKER);
+      case STOPPING -> from(StartStep.STOP_TASKS);
+      case LEAVING -> from(StartStep.LEAVE_DOCKER);
       case MOVED ->
-          List.of(Start.LEAVE_DOCKER, Start.CREATE_SWARM, Start.LABEL_NODES, Start.COMPLETE);
+          List.of(
+              StartStep.LEAVE_DOCKER,
+              StartStep.CREATE_SWARM,
+              StartStep.LABEL_NODES,
+              StartStep.COMPLETE);
       case RETURNING, RETURNED -> List.of();
     };
   }
 
-  private static List<Start> from(Start first) {
-    return EnumSet.range(first, Start.COMPLETE).stream()
-        .filter(step -> step != Start.LABEL_NODES)
+  private static List<StartStep> from(StartStep first) {
+    return EnumSet.range(first, StartStep.COMPLETE).stream()
+        .filter(step -> step != StartStep.LABEL_NODES)
         .toList();
   }
 
@@ -98,28 +102,29 @@ public final class MigrationSteps {
    * that ran {@code skep migrate start}. {@code isInSkep} is called only in stages where it can
    * hold.
    */
-  public static List<Back> back(Stage stage, boolean isFirstManager, BooleanSupplier isInSkep) {
+  public static List<ReturnStep> returnSteps(
+      Stage stage, boolean isFirstManager, BooleanSupplier isInSkep) {
     return switch (stage) {
-      case PLANNED -> List.of(Back.CLEAN_UP);
-      case PAUSING -> List.of(Back.ACTIVATE_DOCKER, Back.CLEAN_UP);
-      case RETURNED -> List.of(Back.RESTART_TASKS, Back.CLEAN_UP);
+      case PLANNED -> List.of(ReturnStep.CLEAN_UP);
+      case PAUSING -> List.of(ReturnStep.ACTIVATE_DOCKER, ReturnStep.CLEAN_UP);
+      case RETURNED -> List.of(ReturnStep.RESTART_TASKS, ReturnStep.CLEAN_UP);
       case STOPPING, LEAVING, MOVED, RETURNING -> {
         boolean inSkep = isInSkep.getAsBoolean();
-        List<Back> steps = new ArrayList<>(List.of(Back.CHECK_FILES));
+        List<ReturnStep> steps = new ArrayList<>(List.of(ReturnStep.CHECK_FILES));
         if (inSkep) {
-          steps.add(isFirstManager ? Back.SAVE_DATA_HOSTS : Back.AWAIT_TURN);
+          steps.add(isFirstManager ? ReturnStep.SAVE_DATA_HOSTS : ReturnStep.AWAIT_TURN);
         }
         if (stage != Stage.RETURNING) {
-          steps.add(Back.RECORD_RETURNING);
+          steps.add(ReturnStep.RECORD_RETURNING);
         }
         if (inSkep) {
-          steps.add(Back.LEAVE_SKEP);
+          steps.add(ReturnStep.LEAVE_SKEP);
         }
-        steps.add(Back.RESUME_DOCKER);
+        steps.add(ReturnStep.RESUME_DOCKER);
         if (isFirstManager) {
-          steps.add(Back.RESTART_TASKS);
+          steps.add(ReturnStep.RESTART_TASKS);
         }
-        steps.addAll(List.of(Back.ATTACH_CONTAINERS, Back.CLEAN_UP));
+        steps.addAll(List.of(ReturnStep.ATTACH_CONTAINERS, ReturnStep.CLEAN_UP));
         yield List.copyOf(steps);
       }
     };

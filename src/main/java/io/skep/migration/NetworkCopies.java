@@ -25,7 +25,7 @@ final class NetworkCopies {
 
   NetworkCopies(Collection<NetworkSpec> existing) {
     existing.stream()
-        .filter(NetworkSpec::spansSwarm)
+        .filter(NetworkSpec::usesOverlayDriver)
         .flatMap(network -> pools(network).stream())
         .forEach(pool -> usedSubnets.add(subnet(pool)));
   }
@@ -39,7 +39,7 @@ final class NetworkCopies {
     List<IpamPool> kept = new ArrayList<>();
     List<IpamPool> dropped = new ArrayList<>();
     for (IpamPool pool : pools(network)) {
-      (!network.spansSwarm() || tryReserve(subnet(pool)) ? kept : dropped).add(pool);
+      (!network.usesOverlayDriver() || tryReserve(subnet(pool)) ? kept : dropped).add(pool);
     }
     boolean losesIpv6 = !allIpv4(dropped) && allIpv4(kept);
     NetworkSpec copy = copy(network, options(network), kept, network.ipv6() && !losesIpv6);
@@ -52,7 +52,9 @@ final class NetworkCopies {
     Optional<NetworkSpec> desired = ingress(source);
     Optional<NetworkSpec> existing = ingress(target);
     String name = desired.or(() -> existing).map(NetworkSpec::name).orElse("");
-    if (desired.map(NetworkCopies::settings).equals(existing.map(NetworkCopies::settings))) {
+    if (desired
+        .map(NetworkCopies::comparedSettings)
+        .equals(existing.map(NetworkCopies::comparedSettings))) {
       return desired.map(
           _ -> ImportStep.withoutWork(Action.KEEP, NETWORK, name, "is there already"));
     }
@@ -72,7 +74,7 @@ final class NetworkCopies {
         .map(network -> copy(network, options(network), pools(network), network.ipv6()));
   }
 
-  private static List<?> settings(NetworkSpec ingress) {
+  private static List<?> comparedSettings(NetworkSpec ingress) {
     return List.of(
         String.valueOf(ingress.name()),
         options(ingress),
@@ -88,7 +90,7 @@ final class NetworkCopies {
   /** Whether the subnet is left to the swarm. Such a step runs last, or it may take another's. */
   static boolean needsAutomaticSubnet(ImportStep step) {
     return step.work() instanceof CreateNetwork(NetworkSpec spec)
-        && spec.spansSwarm()
+        && spec.usesOverlayDriver()
         && pools(spec).stream().noneMatch(IpamPool::hasIpv4Subnet);
   }
 

@@ -46,7 +46,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
   private Optional<String> endedTaskProblem(SlotHosts slots) {
     boolean hasEndedOnANode =
         service.spec().isGlobal()
-            && service.mayEnd()
+            && service.mayStopRestarting()
             && eligibleNodes()
                 .anyMatch(
                     node ->
@@ -55,7 +55,8 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
                             : tasksOn(node).noneMatch(Inventory.Task::isLive));
     boolean dependsOnSlotNumbers =
         service.hasPartlyEnded()
-            && (!slots.dataSources().isEmpty() || service.spec().toString().contains(".Task.Slot"));
+            && (!slots.localDataMounts().isEmpty()
+                || service.spec().toString().contains(".Task.Slot"));
     return hasEndedOnANode || dependsOnSlotNumbers
         ? Optional.of(
             "has tasks that have ended and would run again; start them with 'docker service update --force %s', or remove the service"
@@ -87,10 +88,10 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
             .toList();
     List<Inventory.Node> eligible = eligibleNodes().toList();
     // Under the data policy Freely, tasks may start elsewhere without their data.
-    boolean isPinned =
+    boolean isTiedToNodes =
         service.spec().isGlobal()
-            || (!slots.dataSources().isEmpty()
-                && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely));
+            || (!slots.localDataMounts().isEmpty()
+                && !(DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely));
     long perNode =
         placement().map(Placement::maxReplicas).filter(max -> max > 0).orElse((long) hosts.size());
     if (service.ports().stream()
@@ -99,7 +100,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
     }
     long max = perNode;
     boolean fits =
-        isPinned
+        isTiedToNodes
             ? hosts.stream()
                 .allMatch(
                     node -> eligible.contains(node) && Collections.frequency(hosts, node) <= max)

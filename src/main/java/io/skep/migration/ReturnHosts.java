@@ -26,7 +26,8 @@ public record ReturnHosts(
     List<String> refusals) {
 
   /** The state of Skep's swarm, with the names of the slots whose volumes are being moved. */
-  public record SkepState(Inventory inventory, List<ListedVolume> volumes, Set<String> moving) {}
+  public record SkepState(
+      Inventory inventory, List<ListedVolume> volumes, Set<String> movingSlots) {}
 
   private record Problem(String reason, String remedy) {}
 
@@ -51,14 +52,14 @@ public record ReturnHosts(
             return;
           }
           Optional<String> obstacle = slot.obstacle(host, hosts.values());
-          if (DataPolicy.of(spec) instanceof DataPolicy.Freely) {
+          if (DataPolicy.of(spec) instanceof DataPolicy.MoveFreely) {
             // Disposable data, such as a cache, never blocks the return.
             host = obstacle.isPresent() ? previousHost : host;
           } else if (hosts.size() < spec.replicas().orElseThrow()) {
-            Optional<Problem> doubt = slot.doubt();
+            Optional<Problem> doubt = slot.dataProblem();
             doubt.ifPresent(it -> doubts.put(slot.name(), it.reason()));
             doubt
-                .or(() -> obstacle.map(it -> slot.placementDoubt(it, hosts.values())))
+                .or(() -> obstacle.map(it -> slot.placementProblem(it, hosts.values())))
                 .ifPresent(
                     it -> refusals.add(slot.name() + " " + it.reason() + "; " + it.remedy()));
           }
@@ -120,38 +121,38 @@ public record ReturnHosts(
           .findFirst();
     }
 
-    Optional<Problem> doubt() {
+    Optional<Problem> dataProblem() {
       String host = host();
-      if (skep.moving().contains(name())) {
-        return doubt("is being moved", "wait for the move, or end it with 'skep data cancel'");
+      if (skep.movingSlots().contains(name())) {
+        return problem("is being moved", "wait for the move, or end it with 'skep data cancel'");
       }
       for (ListedVolume volume : volumes()) {
         // "left": the slot restarted without that copy, and no operator has accepted the loss.
         if (volume.oldCopies().stream().anyMatch(ListedVolume.OldCopy::left)) {
-          return doubt(
+          return problem(
               "has started on %s without the data of its volume %s".formatted(host, volume.name()),
               "choose a copy with 'skep data return %s' or 'skep data accept %s'"
                   .formatted(name(), service));
         }
         String remedy = "see 'skep data volumes %s'".formatted(service);
         if (volume.isLost() || !volume.node().name().equals(host)) {
-          return doubt("lacks its volume %s on %s".formatted(volume.name(), host), remedy);
+          return problem("lacks its volume %s on %s".formatted(volume.name(), host), remedy);
         }
         if (!volume.problem().isEmpty()) {
-          return doubt("is not healthy (%s)".formatted(volume.problem()), remedy);
+          return problem("is not healthy (%s)".formatted(volume.problem()), remedy);
         }
       }
       return runningHost()
           .filter(running -> !running.equals(host) && volumes().isEmpty())
           .flatMap(
               running ->
-                  doubt(
+                  problem(
                       "runs on %s, but had its data on %s".formatted(running, host),
                       "run it where its data are, and name that host in the label "
                           + DataHosts.LABEL));
     }
 
-    private static Optional<Problem> doubt(String reason, String remedy) {
+    private static Optional<Problem> problem(String reason, String remedy) {
       return Optional.of(new Problem(reason, remedy));
     }
 
@@ -160,19 +161,19 @@ public record ReturnHosts(
      * is the slot's previous host, because the slot would leave its data at its next restart.
      */
     Optional<String> obstacle(String host, Collection<String> usedHosts) {
-      return ReturnPlan.obstacle(saved.service().spec(), saved.source(), host, usedHosts)
+      return ReturnPlan.obstacle(saved.service().spec(), saved.sourceSwarm(), host, usedHosts)
           .or(
               () ->
-                  ReturnPlan.node(saved.source(), host)
+                  ReturnPlan.node(saved.sourceSwarm(), host)
                       .filter(
                           node -> node.availability().equals("pause") && !host.equals(previousHost))
                       .map(_ -> "which is paused in Docker Swarm"));
     }
 
-    Problem placementDoubt(String obstacle, Collection<String> usedHosts) {
+    Problem placementProblem(String obstacle, Collection<String> usedHosts) {
       return new Problem(
           "has its data on %s, %s".formatted(host(), obstacle),
-          saved.source().nodesUp().stream()
+          saved.sourceSwarm().nodesUp().stream()
               .map(Inventory.Node::hostname)
               .filter(host -> obstacle(host, usedHosts).isEmpty())
               .min(Comparator.comparing(host -> !host.equals(previousHost)))

@@ -85,7 +85,7 @@ public record ReturnPlan(
                   && !service.spec().runsToCompletion()
                   && (service.hasEnded()
                       ? policy.attemptLimit() > 0 && !service.spec().isGlobal()
-                      : service.mayEnd())) {
+                      : service.mayStopRestarting())) {
                 slots.put(name, service.liveSlots());
               }
             });
@@ -103,7 +103,7 @@ public record ReturnPlan(
             it ->
                 it.service().spec().replicas().orElse(0L) == 0
                     || it.service().hasEnded()
-                    || it.dataSources().isEmpty());
+                    || it.localDataMounts().isEmpty());
     return all;
   }
 
@@ -112,7 +112,7 @@ public record ReturnPlan(
    * name; empty if it would.
    */
   static Optional<String> obstacle(
-      ServiceSpec spec, Inventory swarm, String host, Collection<String> usedHosts) {
+      ServiceSpec spec, Inventory swarm, String host, Collection<String> earlierSlotHosts) {
     Inventory.Node node = node(swarm, host).orElse(null);
     if (node == null || node.availability().equals("drain")) {
       return Optional.of(
@@ -121,7 +121,7 @@ public record ReturnPlan(
     Optional<Placement> placement =
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement);
     long max = placement.map(Placement::maxReplicas).orElse(0L);
-    if (max > 0 && Collections.frequency(usedHosts, host) >= max) {
+    if (max > 0 && Collections.frequency(earlierSlotHosts, host) >= max) {
       return Optional.of("where Docker Swarm runs at most %d of its replicas".formatted(max));
     }
     return placement.map(Placement::constraints).orElse(List.of()).stream()
@@ -157,7 +157,8 @@ public record ReturnPlan(
           node(docker, host)
               .map(
                   it ->
-                      it.withAvailability(slots.source().node(it.id()).orElse(it).availability()));
+                      it.withAvailability(
+                          slots.sourceSwarm().node(it.id()).orElse(it).availability()));
       Optional<String> obstacle =
           node.isEmpty()
               ? Optional.of("which is down")
@@ -191,7 +192,7 @@ public record ReturnPlan(
   }
 
   private void addRounds(SortedMap<String, Deque<String>> unscheduled) {
-    Map<String, Long> placed = new TreeMap<>();
+    Map<String, Long> placedCounts = new TreeMap<>();
     unscheduled.values().removeIf(Deque::isEmpty);
     while (!unscheduled.isEmpty()) {
       Round round = new Round(unscheduled.firstEntry().getValue().getFirst(), new TreeMap<>());
@@ -199,7 +200,7 @@ public record ReturnPlan(
           (service, nodes) -> {
             while (round.node().equals(nodes.peekFirst())) {
               nodes.removeFirst();
-              round.replicas().put(service, placed.merge(service, 1L, Long::sum));
+              round.replicas().put(service, placedCounts.merge(service, 1L, Long::sum));
             }
           });
       rounds.add(round);

@@ -29,10 +29,10 @@ final class ServiceCopy {
   private ServiceCopy() {}
 
   /** Returns the spec with names in place of network and node IDs, and the assigned ports. */
-  static ServiceSpec of(Inventory.Service service, Inventory source) {
+  static ServiceSpec of(Inventory.Service service, Inventory oldSwarm) {
     ServiceSpec spec =
-        StrictFields.forDisplay(service.spec())
-            .withContainer(container -> withOldIds(container, service, source));
+        StrictFields.asInDockerApi(service.spec())
+            .withContainer(container -> withOldIds(container, service, oldSwarm));
     TaskSpec task = spec.taskTemplate();
     EndpointSpec endpoint = spec.endpointSpec();
     return new ServiceSpec(
@@ -40,8 +40,8 @@ final class ServiceCopy {
         spec.labels(),
         task == null
             ? null
-            : task.withNetworks(networks(spec, task, source))
-                .withPlacement(placement(task.placement(), source)),
+            : task.withNetworks(networks(spec, task, oldSwarm))
+                .withPlacement(placement(task.placement(), oldSwarm)),
         spec.mode(),
         spec.updateConfig(),
         spec.rollbackConfig(),
@@ -63,12 +63,12 @@ final class ServiceCopy {
 
   /** Expands ID templates in mount sources with the old IDs, so that the names stay the same. */
   private static ContainerSpec withOldIds(
-      ContainerSpec container, Inventory.Service service, Inventory source) {
+      ContainerSpec container, Inventory.Service service, Inventory oldSwarm) {
     UnaryOperator<String> expandIds =
         name -> {
           String ofService = TEMPLATE_OF_SERVICE_ID.matcher(name).replaceAll(service.id());
-          return source.nodes().size() == 1
-              ? TEMPLATE_OF_NODE_ID.matcher(ofService).replaceAll(source.nodes().getFirst().id())
+          return oldSwarm.nodes().size() == 1
+              ? TEMPLATE_OF_NODE_ID.matcher(ofService).replaceAll(oldSwarm.nodes().getFirst().id())
               : ofService;
         };
     List<Mount> mounts = container.mounts();
@@ -82,7 +82,7 @@ final class ServiceCopy {
 
   /** Falls back to the service-level networks, where old clients put them. */
   private static @Nullable List<NetworkAttachment> networks(
-      ServiceSpec spec, TaskSpec task, Inventory source) {
+      ServiceSpec spec, TaskSpec task, Inventory oldSwarm) {
     List<NetworkAttachment> networks =
         task.networks() == null || task.networks().isEmpty() ? spec.networks() : task.networks();
     return networks == null
@@ -91,25 +91,25 @@ final class ServiceCopy {
             .map(
                 each ->
                     new NetworkAttachment(
-                        source.networkNames().get(String.valueOf(each.target())),
+                        oldSwarm.networkNames().get(String.valueOf(each.target())),
                         each.aliases(),
                         each.driverOpts()))
             .toList();
   }
 
-  private static @Nullable Placement placement(@Nullable Placement old, Inventory source) {
+  private static @Nullable Placement placement(@Nullable Placement old, Inventory oldSwarm) {
     return old == null || old.constraints() == null
         ? old
         : new Placement(
-            old.constraints().stream().map(each -> byHostname(each, source)).toList(),
+            old.constraints().stream().map(each -> byHostname(each, oldSwarm)).toList(),
             old.preferences(),
             old.maxReplicas(),
             old.platforms());
   }
 
-  private static String byHostname(String constraint, Inventory source) {
+  private static String byHostname(String constraint, Inventory oldSwarm) {
     Matcher byId = NODE_ID.matcher(constraint);
-    return source.nodes().stream()
+    return oldSwarm.nodes().stream()
         .filter(node -> byId.matches() && node.id().equals(byId.group(2)))
         .map(node -> "node.hostname" + byId.group(1) + node.hostname())
         .findFirst()

@@ -96,7 +96,7 @@ final class ServiceImport {
                   existing.id(), DataHosts.LABEL, DataHosts.labelValue(hosts)))
           : ImportStep.withoutWork(Action.KEEP, SERVICE, name, "is there already");
     }
-    Optional<String> skipped = skipReason(name, service, slots.copy(), hosts);
+    Optional<String> skipped = skipReason(name, service, slots.targetSpec(), hosts);
     if (skipped.isPresent()) {
       return ImportStep.withoutWork(Action.SKIP, SERVICE, name, skipped.get());
     }
@@ -113,7 +113,7 @@ final class ServiceImport {
     List<String> missingSecrets =
         secretNames(service.spec()).filter(volumes.hasSecret().negate()).toList();
     return missingSecrets.isEmpty()
-        ? createStep(name, service, slots.copy(), hosts, awaited)
+        ? createStep(name, service, slots.targetSpec(), hosts, awaited)
         : ImportStep.withoutWork(
             Action.WAIT, SERVICE, name, "needs secret " + String.join(", ", missingSecrets));
   }
@@ -121,12 +121,12 @@ final class ServiceImport {
   private ImportStep createStep(
       String name,
       Inventory.Service service,
-      ServiceSpec copy,
+      ServiceSpec targetSpec,
       SortedMap<Long, String> hosts,
       List<String> awaitedVolumes) {
-    ServiceSpec spec = copy;
+    ServiceSpec spec = targetSpec;
     List<String> notes = new ArrayList<>();
-    if (hasEnded(service) && spec.replicas().isPresent() && !namedServices().contains(name)) {
+    if (hasEnded(service) && spec.replicas().isPresent() && !requestedServices().contains(name)) {
       spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
       notes.add("with 0 replicas, as it has ended and would run again");
     } else if (service.hasPartlyEnded() && scope instanceof ImportScope.WholeSwarm) {
@@ -136,7 +136,7 @@ final class ServiceImport {
               .formatted(service.liveSlots()));
     }
     if (!hosts.isEmpty()
-        && !(DataPolicy.of(spec) instanceof DataPolicy.Freely)
+        && !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely)
         && DataHosts.validate(spec).isEmpty()) {
       spec = spec.withLabel(DataHosts.LABEL, DataHosts.labelValue(hosts));
       notes.add(describeHosts(hosts));
@@ -172,34 +172,37 @@ final class ServiceImport {
         .map(String::valueOf);
   }
 
-  private Set<String> namedServices() {
+  private Set<String> requestedServices() {
     return scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.named() : Set.of();
   }
 
   private Optional<String> skipReason(
-      String name, Inventory.Service service, ServiceSpec copy, SortedMap<Long, String> hosts) {
-    if (!namedServices().isEmpty() && !namedServices().contains(name)) {
+      String name,
+      Inventory.Service service,
+      ServiceSpec targetSpec,
+      SortedMap<Long, String> hosts) {
+    if (!requestedServices().isEmpty() && !requestedServices().contains(name)) {
       return Optional.of("is not named");
     }
-    Optional<String> renamed = ServiceCopy.idDependentMount(copy);
-    if (renamed.isPresent()) {
+    Optional<String> idDependentMount = ServiceCopy.idDependentMount(targetSpec);
+    if (idDependentMount.isPresent()) {
       return Optional.of(
           "%s would be empty, as its name has an ID that changes: move its data to one with a fixed name"
-              .formatted(renamed.get()));
+              .formatted(idDependentMount.get()));
     }
-    if (namedServices().contains(name)) {
+    if (requestedServices().contains(name)) {
       return Optional.empty();
     }
-    if (copy.runsToCompletion() || (copy.isGlobal() && hasEnded(service))) {
+    if (targetSpec.runsToCompletion() || (targetSpec.isGlobal() && hasEnded(service))) {
       return Optional.of("the job would run again: copy it with --service");
     }
     if (scope instanceof ImportScope.WholeSwarm) {
       return Optional.empty();
     }
-    if (ClusterMount.of(copy.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
+    if (ClusterMount.of(targetSpec.taskTemplate()).stream().anyMatch(ClusterMount::writes)) {
       return Optional.of("writes to a cluster volume: copy it with --service");
     }
-    return copy.writesToStorage() && !isOnLastManager(copy, hosts)
+    return targetSpec.writesToStorage() && !isOnLastManager(targetSpec, hosts)
         ? Optional.of(
             "writes to a volume or bind mount: copy it with --service, and remove it in Docker Swarm"
                 + " before its host moves")
@@ -210,11 +213,11 @@ final class ServiceImport {
    * Whether all the service's data is on the last Docker Swarm manager. It is then copied by
    * default: when that host leaves, the spec is lost and no swarm can start a second writer.
    */
-  private boolean isOnLastManager(ServiceSpec copy, SortedMap<Long, String> hosts) {
+  private boolean isOnLastManager(ServiceSpec targetSpec, SortedMap<Long, String> hosts) {
     Predicate<String> isLast =
         host -> ImportPlan.lastManager(source).filter(host::equals).isPresent();
     return !hosts.isEmpty()
         && hosts.values().stream().allMatch(isLast)
-        && !(DataPolicy.of(copy) instanceof DataPolicy.Freely);
+        && !(DataPolicy.of(targetSpec) instanceof DataPolicy.MoveFreely);
   }
 }

@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  * history. Without either, as for a service scaled to 0, the target's nodes are searched.
  */
 record SlotHosts(
-    Inventory source,
+    Inventory sourceSwarm,
     Inventory target,
     ImportScope scope,
     Inventory.Service service,
-    ServiceSpec copy) {
+    ServiceSpec targetSpec) {
   /** Placeholder for an unknown host. No node has this name, so the slot stays pending. */
   static final String UNKNOWN = "unknown";
 
@@ -38,14 +38,15 @@ record SlotHosts(
   private static final int EXTRA_SLOTS = 20;
 
   /** Returns the volumes and paths that tie a slot to its host. */
-  List<String> dataSources() {
-    TaskSpec task = copy.taskTemplate();
-    List<String> shared =
+  List<String> localDataMounts() {
+    TaskSpec task = targetSpec.taskTemplate();
+    List<String> sharedPaths =
         scope instanceof ImportScope.WholeSwarm(List<String> paths) ? paths : List.of();
-    return task == null || copy.isGlobal()
+    return task == null || targetSpec.isGlobal()
         ? List.of()
         : LocalVolumes.volumesAndWritablePaths(task).stream()
-            .filter(name -> shared.stream().noneMatch(path -> (name + "/").startsWith(path + "/")))
+            .filter(
+                name -> sharedPaths.stream().noneMatch(path -> (name + "/").startsWith(path + "/")))
             .toList();
   }
 
@@ -74,20 +75,22 @@ record SlotHosts(
     return needsSearch()
         ? candidateSlots().stream()
             .flatMap(
-                slot -> source.nodes().stream().flatMap(node -> searchNames(slot, node.hostname())))
+                slot ->
+                    sourceSwarm.nodes().stream()
+                        .flatMap(node -> searchNames(slot, node.hostname())))
         : Stream.empty();
   }
 
   private boolean needsSearch() {
-    return source.nodes().size() != 1
+    return sourceSwarm.nodes().size() != 1
         && !isDeclaredEmpty()
-        && !dataSources().isEmpty()
+        && !localDataMounts().isEmpty()
         && !knownHosts().keySet().containsAll(slots());
   }
 
   private SortedMap<Long, String> knownHosts() {
     SortedMap<Long, String> hosts = new TreeMap<>();
-    if (!dataSources().isEmpty() && !isDeclaredEmpty()) {
+    if (!localDataMounts().isEmpty() && !isDeclaredEmpty()) {
       slots().forEach(slot -> hostFromTasks(slot).ifPresent(host -> hosts.put(slot, host)));
       hosts.putAll(labelledHosts());
     }
@@ -101,16 +104,17 @@ record SlotHosts(
   /** Returns the hosts that the operator's label names, with node IDs resolved to host names. */
   SortedMap<Long, String> labelledHosts() {
     SortedMap<Long, String> hosts = new TreeMap<>(DataHosts.of(service.spec()));
-    hosts.replaceAll((_, host) -> source.node(host).map(Inventory.Node::hostname).orElse(host));
+    hosts.replaceAll(
+        (_, host) -> sourceSwarm.node(host).map(Inventory.Node::hostname).orElse(host));
     return hosts;
   }
 
   /** Returns the hosts of each slot that has run on several, unless the label names one. */
   SortedMap<Long, List<String>> multiHostSlots() {
     SortedMap<Long, List<String>> all = new TreeMap<>();
-    if (!dataSources().isEmpty()
+    if (!localDataMounts().isEmpty()
         && !isDeclaredEmpty()
-        && !(DataPolicy.of(copy) instanceof DataPolicy.Freely)) {
+        && !(DataPolicy.of(targetSpec) instanceof DataPolicy.MoveFreely)) {
       slots().forEach(slot -> all.put(slot, pastHosts(slot)));
     }
     all.keySet().removeAll(labelledHosts().keySet());
@@ -125,7 +129,7 @@ record SlotHosts(
   /** Returns the hosts on which a slot has run, the most recent first. */
   List<String> pastHosts(long slot) {
     return startedTasks(slot).stream()
-        .flatMap(task -> source.node(task.node()).stream())
+        .flatMap(task -> sourceSwarm.node(task.node()).stream())
         .map(Inventory.Node::hostname)
         .distinct()
         .toList();
@@ -137,9 +141,9 @@ record SlotHosts(
    */
   private Optional<String> hostFromTasks(long slot) {
     List<Inventory.Task> started = startedTasks(slot);
-    if (source.nodes().size() == 1) {
+    if (sourceSwarm.nodes().size() == 1) {
       // Do not pin a slot that never started: it could take the host port of a slot with data.
-      return Optional.of(source.nodes().getFirst().hostname())
+      return Optional.of(sourceSwarm.nodes().getFirst().hostname())
           .filter(
               _ ->
                   !started.isEmpty()
@@ -154,7 +158,7 @@ record SlotHosts(
                 started.stream()
                     .filter(task -> oneHost || !task.state().equals("failed"))
                     .findFirst())
-        .flatMap(task -> source.node(task.node()))
+        .flatMap(task -> sourceSwarm.node(task.node()))
         .map(Inventory.Node::hostname)
         .map(last -> hasLostHost(slot, last) ? UNKNOWN : last);
   }
@@ -168,7 +172,7 @@ record SlotHosts(
         .filter(host -> !host.equals(last))
         .anyMatch(
             host ->
-                !source.isHostUp(host)
+                !sourceSwarm.isHostUp(host)
                     || (scope instanceof ImportScope.HostByHost && target.isHostUp(host)));
   }
 
@@ -179,7 +183,7 @@ record SlotHosts(
             .map(Inventory.Task::slot)
             .collect(Collectors.toCollection(TreeSet::new));
     long desired = Math.max(1, service.spec().replicas().orElse(1L));
-    for (long slot = copy.runsToCompletion() ? 0 : 1; slots.size() < desired; slot++) {
+    for (long slot = targetSpec.runsToCompletion() ? 0 : 1; slots.size() < desired; slot++) {
       slots.add(slot);
     }
     return slots;
@@ -195,7 +199,7 @@ record SlotHosts(
 
   /** Whether the names of its volumes or paths differ from slot to slot. */
   boolean hasDataPerSlot() {
-    return dataSources().stream().anyMatch(name -> name.contains(".Task.Slot"));
+    return localDataMounts().stream().anyMatch(name -> name.contains(".Task.Slot"));
   }
 
   /** Returns the hosts with data that no other slot uses; empty until all hosts have responded. */
@@ -203,10 +207,10 @@ record SlotHosts(
       long slot, FoundData found, Map<Long, String> assigned) {
     boolean complete =
         found.silent().isEmpty() // silent(): the hosts that did not respond
-            && source.nodesUp().stream().allMatch(node -> target.isHostUp(node.hostname()))
+            && sourceSwarm.nodesUp().stream().allMatch(node -> target.isHostUp(node.hostname()))
             && dataToLocate().allMatch(found.hosts()::containsKey);
     List<String> holders =
-        source.nodes().stream()
+        sourceSwarm.nodes().stream()
             .map(Inventory.Node::hostname)
             .distinct()
             .filter(host -> hasDataPerSlot() || !assigned.containsValue(host))
@@ -222,7 +226,7 @@ record SlotHosts(
   /** Returns the names to search for: volumes if any, as paths may exist without any data. */
   private Stream<String> searchNames(long slot, String host) {
     List<String> distinctive =
-        dataSources().stream()
+        localDataMounts().stream()
             .filter(name -> !hasDataPerSlot() || name.contains(".Task.Slot"))
             .toList();
     List<String> volumes = distinctive.stream().filter(name -> !name.startsWith("/")).toList();
@@ -232,15 +236,15 @@ record SlotHosts(
 
   /** Whether a slot mounts the volume of this name when it runs on this host. */
   boolean mounts(long slot, String host, String volume) {
-    return dataSources().stream().anyMatch(name -> expand(name, slot, host).equals(volume));
+    return localDataMounts().stream().anyMatch(name -> expand(name, slot, host).equals(volume));
   }
 
   private String expand(String name, long slot, String host) {
     TaskContext context =
         new TaskContext(
             service.id(),
-            String.valueOf(copy.name()),
-            Objects.requireNonNullElse(copy.labels(), Map.of()),
+            String.valueOf(targetSpec.name()),
+            Objects.requireNonNullElse(targetSpec.labels(), Map.of()),
             "",
             host,
             "",
@@ -249,7 +253,7 @@ record SlotHosts(
             "",
             Long.toString(slot));
     try {
-      return Template.expand(name, context.dot());
+      return Template.expand(name, context.templateData());
     } catch (TemplateException e) {
       return name; // No task can have mounted a volume with an invalid template.
     }

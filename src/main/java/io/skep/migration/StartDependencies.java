@@ -51,14 +51,14 @@ final class StartDependencies {
    * The facts about a service from which its dependencies are inferred.
    *
    * @param names its DNS names by network, in lower case
-   * @param words the possible host names in its command, environment and configs
+   * @param hostWords the possible host names in its command, environment and configs
    */
   private record ServiceFacts(
       String name,
       Kind kind,
       boolean servesWeb,
       Map<String, List<String>> names,
-      Set<String> words) {
+      Set<String> hostWords) {
 
     boolean sharesNetwork(ServiceFacts other) {
       return !name.equals(other.name) && names.keySet().stream().anyMatch(other.names::containsKey);
@@ -68,7 +68,7 @@ final class StartDependencies {
       return sharesNetwork(other)
           && names.keySet().stream()
               .flatMap(network -> other.names.getOrDefault(network, List.of()).stream())
-              .anyMatch(words::contains);
+              .anyMatch(hostWords::contains);
     }
   }
 
@@ -149,7 +149,7 @@ final class StartDependencies {
         names,
         task.map(TaskSpec::containerSpec).stream()
             .flatMap(container -> texts(container, source))
-            .flatMap(StartDependencies::words)
+            .flatMap(StartDependencies::hostWords)
             .collect(Collectors.toSet()));
   }
 
@@ -193,7 +193,7 @@ final class StartDependencies {
   }
 
   /** Returns the host names in a text, and their parts, as in {@code tasks.db}. */
-  private static Stream<String> words(String text) {
+  private static Stream<String> hostWords(String text) {
     return Stream.of(text.toLowerCase(Locale.ROOT).split("[^a-z0-9_.-]+", -1))
         .flatMap(word -> Stream.concat(Stream.of(word), Stream.of(word.split("\\.", -1))));
   }

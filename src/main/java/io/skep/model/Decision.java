@@ -11,7 +11,7 @@ public sealed interface Decision<E> {
     }
   }
 
-  record Refused<E>(Rejection why) implements Decision<E> {}
+  record Refused<E>(Rejection rejection) implements Decision<E> {}
 
   static <E> Decision<E> accept(E event) {
     return new Accepted<>(List.of(event));

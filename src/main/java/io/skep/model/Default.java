@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * of them, generated from this enum.
  */
 public enum Default {
-  COMPOSE_READING(
+  COMPOSE_SEMANTICS(
       4,
       "a new stack whose files are not written for Swarm",
       "has Swarm's rules",
@@ -63,7 +63,7 @@ public enum Default {
       "docker compose, for a project with the name of a stack",
       "works on the containers that Compose has created",
       "shows the stack's tasks, and may not change them"),
-  FIRST_RUNS(
+  WATCH_FIRST_RUN(
       5,
       "the first run of a scheduled job that skep deploy has changed",
       "is not watched",
@@ -117,7 +117,7 @@ public enum Default {
 
   /** Returns the release that introduced the new behaviour. */
   public Release since() {
-    return Release.oldestWith(format);
+    return Release.oldestWithFormat(format);
   }
 
   public String subject() {

@@ -14,7 +14,7 @@ public enum Feature {
   SUBSCRIPTIONS(2, "a subscription"),
   PLAIN_CONTAINERS(2, "a plain container in a network of the swarm"), // plain: not a task
   NETWORK_OPTIONS(2, "a network with --config-from or --aux-address"),
-  REPAIR_RECORDS(2, "a record of repaired networks", "the repair happens without an event"),
+  NETWORK_REPAIR_RECORDS(2, "a record of repaired networks", "the repair happens without an event"),
   RETENTION(2, "removing history", "the retention removes no history"),
   ACCESS_CONTROL(2, "access control"),
   EXEC_RECORDS( // audit records of docker exec and similar commands
@@ -22,7 +22,7 @@ public enum Feature {
       "a record of entering a task",
       "docker exec, attach, cp and kill work only for this host's tasks, and are not recorded as"
           + " such: 'skep log' has a refused record for them"),
-  APPROVAL_ENDS( // of a second user's approval for a request
+  ENDING_APPROVALS( // of a second user's approval for a request
       3,
       "ending an approval",
       "an approval holds for its whole hour: it is not used up, and cannot be withdrawn"),
@@ -120,7 +120,7 @@ public enum Feature {
   }
 
   /** Whether a swarm or a release with this storage format has the feature. */
-  public boolean isIn(int otherFormat) {
+  public boolean existsInFormat(int otherFormat) {
     return otherFormat >= format;
   }
 
@@ -130,15 +130,15 @@ public enum Feature {
   }
 
   /** Describes what happens instead while the swarm has an older format. */
-  public String fallback() {
+  public String behaviorWithout() {
     return fallback;
   }
 
   /** Returns the rejection for using the feature while the swarm has an older format. */
-  public Rejection refusal() {
+  public Rejection unsupportedRejection() {
     return new UpgradeUnfinished(
         "%s is unknown to Skep %s: upgrade all nodes, then run 'skep upgrade finish'"
-            .formatted(title, Release.oldestWith(format - 1).version()));
+            .formatted(title, Release.oldestWithFormat(format - 1).version()));
   }
 
   private record UpgradeUnfinished(String message) implements Rejection {

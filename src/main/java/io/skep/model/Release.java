@@ -16,19 +16,19 @@ import java.util.stream.Stream;
  */
 public record Release(String version, int format) {
   /** The last release that did not report its version to other nodes. */
-  public static final Release FIRST = new Release("0.1.0", 1);
+  public static final Release V0_1 = new Release("0.1.0", 1);
 
-  public static final Release SECOND = new Release("0.2.0", 2);
+  public static final Release V0_2 = new Release("0.2.0", 2);
 
-  public static final Release THIRD = new Release("0.3.0", 3);
+  public static final Release V0_3 = new Release("0.3.0", 3);
 
-  public static final Release FOURTH = new Release("0.4.0", 4);
+  public static final Release V0_4 = new Release("0.4.0", 4);
 
   /** The running release. Its version comes from the Maven build. */
   public static final Release CURRENT = new Release(builtVersion(), 5);
 
-  public static Release oldestWith(int format) {
-    return Stream.of(FIRST, SECOND, THIRD, FOURTH)
+  public static Release oldestWithFormat(int format) {
+    return Stream.of(V0_1, V0_2, V0_3, V0_4)
         .filter(release -> release.format >= format)
         .findFirst()
         .orElse(CURRENT);
@@ -36,13 +36,13 @@ public record Release(String version, int format) {
 
   /** Returns the release with this version, such as {@code 0.4.0} or {@code 0.4}. */
   public static Optional<Release> named(String version) {
-    return Stream.of(FIRST, SECOND, THIRD, FOURTH, CURRENT)
+    return Stream.of(V0_1, V0_2, V0_3, V0_4, CURRENT)
         .filter(release -> Set.of(version, version + ".0").contains(release.version))
         .findFirst();
   }
 
   public boolean supports(Feature feature) {
-    return feature.isIn(format);
+    return feature.existsInFormat(format);
   }
 
   private static String builtVersion() {

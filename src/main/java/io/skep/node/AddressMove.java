@@ -28,8 +28,8 @@ public record AddressMove(@Nullable NewAddress advertised, @Nullable NewAddress 
     }
     try {
       var any = new AdvertiseAddress.HostPort("0.0.0.0", AdvertiseAddress.DEFAULT_PORT);
-      String address = AdvertiseAddress.advertise(text, null, any).host();
-      return new NewAddress(address, AdvertiseAddress.source(text));
+      String address = AdvertiseAddress.choose(text, null, any).host();
+      return new NewAddress(address, AdvertiseAddress.sourceOf(text));
     } catch (AdvertiseAddress.InvalidAddressException e) {
       throw new AdvertiseAddress.InvalidAddressException(
           "%s address: %s (expected: a non-zero IP address, or a network interface that has one)"

@@ -43,7 +43,7 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
   }
 
   /** The source of an address given by this interface name, or, if null, as an IP address. */
-  public static AddressSource given(@Nullable String device) {
+  public static AddressSource ofInterfaceOrFixed(@Nullable String device) {
     return device == null ? FIXED : new AddressSource(Kind.INTERFACE, device, "", List.of());
   }
 
@@ -93,7 +93,7 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
         .filter(each -> each.address().getAddress().length == old.length)
         .filter(each -> isLongMissing || !others.contains(each.address().getHostAddress()))
         .min(
-            Comparator.comparing(InterfaceAddresses.Entry::expires)
+            Comparator.comparing(InterfaceAddresses.Entry::isTemporary)
                 .thenComparing(each -> others.contains(each.address().getHostAddress()))
                 .thenComparingInt(each -> -Arrays.mismatch(old, each.address().getAddress())))
         .map(InterfaceAddresses.Entry::address)

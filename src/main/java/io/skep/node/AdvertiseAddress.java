@@ -34,7 +34,7 @@ public final class AdvertiseAddress {
 
   private AdvertiseAddress() {}
 
-  public static HostPort listen(@Nullable String given) throws InvalidAddressException {
+  public static HostPort parseListen(@Nullable String given) throws InvalidAddressException {
     if (given == null || given.isEmpty()) {
       throw new InvalidAddressException("invalid ListenAddr \"\": invalid empty address");
     }
@@ -50,10 +50,10 @@ public final class AdvertiseAddress {
   }
 
   /** Returns the given address, else a specific listen address, else the host's only address. */
-  public static HostPort advertise(
-      @Nullable String given, @Nullable String byDefault, HostPort listen)
+  public static HostPort choose(
+      @Nullable String given, @Nullable String defaultAddress, HostPort listen)
       throws InvalidAddressException {
-    String requested = given == null || given.isEmpty() ? byDefault : given;
+    String requested = given == null || given.isEmpty() ? defaultAddress : given;
     if (requested != null && !requested.isEmpty()) {
       HostPort parsed = split(requested, listen.port());
       return new HostPort(
@@ -99,16 +99,17 @@ public final class AdvertiseAddress {
   }
 
   /** Classifies a {@code host[:port]} option as an IP address, an interface name, or absent. */
-  public static AddressSource source(@Nullable String given) throws InvalidAddressException {
+  public static AddressSource sourceOf(@Nullable String given) throws InvalidAddressException {
     if (given == null || given.isEmpty()) {
       return AddressSource.DETECTED;
     }
     String host = split(given, DEFAULT_PORT).host();
-    return AddressSource.given(host.isEmpty() || literal(host).isPresent() ? null : host);
+    return AddressSource.ofInterfaceOrFixed(
+        host.isEmpty() || parseLiteral(host).isPresent() ? null : host);
   }
 
   /** Parses an IP literal; empty for a name, and for an IPv6 address that needs a zone. */
-  public static Optional<InetAddress> literal(String host) {
+  public static Optional<InetAddress> parseLiteral(String host) {
     return Optional.of(AddressText.withoutZone(host))
         .filter(plain -> !plain.contains("%"))
         .flatMap(AddressText::parse);
@@ -121,7 +122,7 @@ public final class AdvertiseAddress {
   /** Resolves an IP literal or the name of an interface to an IP address. */
   public static Optional<String> ipOf(String host) {
     try {
-      Optional<InetAddress> literal = literal(host);
+      Optional<InetAddress> literal = parseLiteral(host);
       return (literal.isPresent() ? literal : InterfaceAddresses.read().ofInterface(host))
           .map(InetAddress::getHostAddress);
     } catch (IOException unreadable) {
@@ -154,7 +155,9 @@ public final class AdvertiseAddress {
    */
   static String selectOnlyAddress(List<Entry> usable) throws InvalidAddressException {
     List<Entry> candidates =
-        usable.stream().filter(it -> !it.expires() && !it.device().startsWith("docker")).toList();
+        usable.stream()
+            .filter(it -> !it.isTemporary() && !it.device().startsWith("docker"))
+            .toList();
     List<Entry> ipv4 =
         candidates.stream().filter(it -> it.address() instanceof Inet4Address).toList();
     List<Entry> found = ipv4.isEmpty() ? candidates : ipv4;

@@ -17,24 +17,24 @@ public final class Autolock implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Autolock.class);
 
   private final NodeKeys nodeKeys;
-  private final LiveView live; // The swarm's current state.
+  private final LiveView liveView; // The swarm's current state.
   private final ViewListener listener;
   private @Nullable Sealed appliedKey; // The encrypted unlock key; null if autolock is off.
   private boolean hasApplied;
 
-  public Autolock(NodeKeys nodeKeys, LiveView live) {
+  public Autolock(NodeKeys nodeKeys, LiveView liveView) {
     this.nodeKeys = nodeKeys;
-    this.live = live;
+    this.liveView = liveView;
     this.listener =
         ViewListener.of(
             Set.of(EntityKind.SWARM), (_, _) -> Thread.ofVirtual().name("lock").start(this::apply));
-    live.addListener(listener);
+    liveView.addListener(listener);
     apply();
   }
 
   /** Reads the setting from the current state, not an event, because threads run in any order. */
   private synchronized void apply() {
-    Versioned<Cluster> cluster = live.current().cluster();
+    Versioned<Cluster> cluster = liveView.current().cluster();
     if (cluster == null) {
       return;
     }
@@ -60,7 +60,7 @@ public final class Autolock implements AutoCloseable {
   /** Applies the latest setting once more, since it may have changed just before. */
   @Override
   public void close() {
-    live.removeListener(listener);
+    liveView.removeListener(listener);
     apply();
   }
 }

@@ -13,20 +13,22 @@ public final class DamagedFiles {
   private DamagedFiles() {}
 
   /** Returns a one-line error; {@code problem} says in a few words what is wrong with the file. */
-  public static StartupException error(Path swarm, Path file, String problem) {
+  public static StartupException error(Path swarmDir, Path file, String problem) {
     String damage = "%s is damaged (%s). ".formatted(file, problem.replaceAll("\\s+", " "));
     return new StartupException(
-        damage + recoverySteps(swarm) + " See \"A file is damaged\" in docs/troubleshooting.md.");
+        damage
+            + recoverySteps(swarmDir)
+            + " See \"A file is damaged\" in docs/troubleshooting.md.");
   }
 
   /** Returns the error for a file that cannot be read. A permission error is not damage. */
-  static StartupException error(Path swarm, Path file, Exception failure) {
+  static StartupException error(Path swarmDir, Path file, Exception failure) {
     Throwable cause = failure instanceof UncheckedIOException io ? io.getCause() : failure;
     if (cause instanceof AccessDeniedException) {
       return new StartupException(file + ": permission denied", failure);
     }
     StartupException error =
-        error(swarm, file, isEmpty(file) ? "it is empty" : "it cannot be read");
+        error(swarmDir, file, isEmpty(file) ? "it is empty" : "it cannot be read");
     error.addSuppressed(failure);
     return error;
   }
@@ -39,11 +41,13 @@ public final class DamagedFiles {
    * Returns the recovery steps for this node's role. They delete nothing, and remove the old node
    * last, because its tasks would otherwise start elsewhere without the volumes of this host.
    */
-  private static String recoverySteps(Path swarm) {
-    String setAside = "\"mv -T %1$s %1$s.damaged\"".formatted(swarm);
-    Optional<SwarmState> state = StateCopy.tryRead(swarm);
+  private static String recoverySteps(Path swarmDir) {
+    String setAside = "\"mv -T %1$s %1$s.damaged\"".formatted(swarmDir);
+    Optional<SwarmState> state = SwarmStateCopy.tryRead(swarmDir);
     String node = state.map(known -> known.nodeId().value()).orElse("NODE");
-    if (!state.map(SwarmState::isManager).orElse(Files.exists(JournalLocation.journalDir(swarm)))) {
+    if (!state
+        .map(SwarmState::isManager)
+        .orElse(Files.exists(JournalLocation.journalDir(swarmDir)))) {
       return "This node is a worker: run %s here, start the daemon, and join with the command that \"docker swarm join-token worker\" prints on a manager."
           .formatted(setAside);
     }
@@ -51,7 +55,7 @@ public final class DamagedFiles {
         "run %s and \"skep restore FILE --key-file KEY --to %s %s --take-over\" with the latest backup, and start the daemon."
             .formatted(
                 setAside,
-                swarm.getParent(),
+                swarmDir.getParent(),
                 state.map(DamagedFiles::addressOptions).orElse("--advertise-addr ADDRESS"));
     String replace =
         "Then run %s here, start the daemon, and join with the command that \"docker swarm join-token manager\" prints there. Only after that run \"docker node rm --force %s\" there, so that tasks stay with this host's volumes."
@@ -59,8 +63,8 @@ public final class DamagedFiles {
     String demote =
         "if the other managers have a leader, run on one of them \"docker node demote %s\". %s"
             .formatted(node, replace);
-    boolean isMember = state.map(SwarmState::member).orElse(true);
-    return switch (isMember ? managerCount(swarm) : 0) {
+    boolean isRaftMember = state.map(SwarmState::member).orElse(true);
+    return switch (isRaftMember ? managerCount(swarmDir) : 0) {
       case 0 -> "This node is a manager: " + demote + " Only if it is the last manager, " + restore;
       case 1 -> "This node is the only manager: " + restore;
       case 2 ->
@@ -73,14 +77,14 @@ public final class DamagedFiles {
   /** Returns the options that keep the manager's old address, where the workers look for it. */
   private static String addressOptions(SwarmState state) {
     return state.listenPort() == AdvertiseAddress.DEFAULT_PORT
-        ? "--advertise-addr " + state.advertised()
-        : "--advertise-addr " + state.advertised() + " --listen-addr " + state.listenAddress();
+        ? "--advertise-addr " + state.controlAddress()
+        : "--advertise-addr " + state.controlAddress() + " --listen-addr " + state.listenAddress();
   }
 
   /** The last known size of the Raft group; 0 if that cannot be read either. */
-  private static int managerCount(Path swarm) {
+  private static int managerCount(Path swarmDir) {
     try {
-      return RaftJournal.memberCount(JournalLocation.journalDir(swarm));
+      return RaftJournal.memberCount(JournalLocation.journalDir(swarmDir));
     } catch (IOException unknown) {
       return 0;
     }

@@ -63,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       writePid(file);
       DataDirectory data = new DataDirectory(root, file);
-      StateCopy.repair(data.swarm());
+      SwarmStateCopy.repair(data.swarmDir());
       return data;
     } catch (IOException e) {
       throw new StartupException("data directory " + root + ": " + e, e);
@@ -116,16 +116,17 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  public Path swarm() {
+  public Path swarmDir() {
     return root.resolve("swarm");
   }
 
   /** Moves a former swarm's data to {@code left/}, without the files that reserve disk space. */
   public void archiveLeftSwarm(String name, Instant now) throws IOException {
-    Directories.delete(JournalLocation.journalDir(swarm()).resolve(SwarmJournal.RESERVE_DIRECTORY));
+    Directories.delete(
+        JournalLocation.journalDir(swarmDir()).resolve(SwarmJournal.RESERVE_DIRECTORY));
     Path left = Files.createDirectories(root.resolve("left"));
     Path target = left.resolve(name + "-" + now.toEpochMilli());
-    Directories.move(swarm(), target);
+    Directories.move(swarmDir(), target);
   }
 
   /**
@@ -133,14 +134,14 @@ public final class DataDirectory implements AutoCloseable {
    * if the swarm was complete, and only its state file is gone.
    */
   public void dropUnfinishedSwarm() throws IOException {
-    if (hasRun(swarm()) && !SwarmState.existsIn(swarm())) {
-      throw DamagedFiles.error(swarm(), swarm().resolve(SwarmState.FILE), "it is missing");
+    if (hasAgentRun(swarmDir()) && !SwarmState.existsIn(swarmDir())) {
+      throw DamagedFiles.error(swarmDir(), swarmDir().resolve(SwarmState.FILE), "it is missing");
     }
-    Directories.delete(swarm());
+    Directories.delete(swarmDir());
   }
 
   /** Whether the node has run in this swarm: its agent has stored the term of a leader. */
-  static boolean hasRun(Path swarm) {
+  static boolean hasAgentRun(Path swarm) {
     return Files.exists(swarm.resolve("agent/term"));
   }
 

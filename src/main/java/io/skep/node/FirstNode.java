@@ -22,11 +22,11 @@ public final class FirstNode {
   private FirstNode() {}
 
   /** Returns the manager's initial state, with free ports for Raft and gossip. */
-  public static SwarmState state(
+  public static SwarmState initialState(
       ClusterId cluster,
       AdvertiseAddress.HostPort listen,
       AdvertiseAddress.HostPort advertise,
-      @Nullable String dataPath)
+      @Nullable String dataPathAddress)
       throws IOException {
     ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());
     return new SwarmState(
@@ -40,10 +40,10 @@ public final class FirstNode {
         listenPorts.raft(),
         listenPorts.gossip(),
         List.of(),
-        dataPath);
+        dataPathAddress);
   }
 
-  public static void certify(
+  public static void issueCertificate(
       SwarmSpec spec,
       SwarmState state,
       NodeKeys nodeKeys,

@@ -25,8 +25,8 @@ public record InterfaceAddresses(List<Entry> all) {
   /** IFA_F_DADFAILED and IFA_F_TENTATIVE. */
   private static final int DUPLICATE_OR_TENTATIVE = 0x08 | 0x40;
 
-  /** An address, without its IPv6 zone; {@code expires} marks a temporary or deprecated one. */
-  public record Entry(String device, InetAddress address, boolean expires) {}
+  /** An address, without its IPv6 zone; {@code isTemporary} marks a temporary or deprecated one. */
+  public record Entry(String device, InetAddress address, boolean isTemporary) {}
 
   public InterfaceAddresses {
     all = List.copyOf(all);
@@ -65,7 +65,7 @@ public record InterfaceAddresses(List<Entry> all) {
         .filter(each -> each.device().equals(device))
         .min(
             Comparator.comparing((Entry each) -> !(each.address() instanceof Inet4Address))
-                .thenComparing(Entry::expires))
+                .thenComparing(Entry::isTemporary))
         .map(Entry::address);
   }
 

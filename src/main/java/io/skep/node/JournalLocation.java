@@ -30,7 +30,7 @@ public final class JournalLocation {
   private JournalLocation() {}
 
   /** Adds the journal's settings to the configuration, except on a worker, which has no journal. */
-  public static Config config(SwarmState state, Path swarmDir, Config config) {
+  public static Config actorSystemConfig(SwarmState state, Path swarmDir, Config config) {
     if (!state.isManager()) {
       return config;
     }
@@ -46,20 +46,22 @@ public final class JournalLocation {
                     "pekko.persistence.snapshot-store.plugin",
                     "skep.raft-snapshots"))
             .withFallback(config);
-    return isInCassandra(config)
-        ? CassandraConfig.withPluginSettings(bootstrap(swarmDir).withFallback(raft))
+    return selectsCassandra(config)
+        ? CassandraConfig.withPluginSettings(bootstrapConfig(swarmDir).withFallback(raft))
         : raft;
   }
 
   /** Allows an empty keyspace ("may-found") only while the swarm is being created or joined. */
-  private static Config bootstrap(Path swarmDir) {
+  private static Config bootstrapConfig(Path swarmDir) {
     return ConfigFactory.parseMap(
-        Map.of(CassandraConfig.JOURNAL + ".may-found", !SwarmState.existsIn(swarmDir)));
+        Map.of(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found", !SwarmState.existsIn(swarmDir)));
   }
 
   /** Returns the location that the settings select, as text that is equal on all managers. */
   public static String configured(Config config) {
-    return isInCassandra(config) ? CASSANDRA_PREFIX + CassandraConfig.of(config).keyspace() : RAFT;
+    return selectsCassandra(config)
+        ? CASSANDRA_PREFIX + CassandraConfig.of(config).keyspace()
+        : RAFT;
   }
 
   public static boolean isCassandra(String location) {
@@ -108,7 +110,7 @@ public final class JournalLocation {
       record(swarmDir, configured(config));
     } else if (recorded.equals(RAFT) || isCassandra(recorded)) {
       requireSame(recorded, config);
-    } else if (!isInCassandra(config)
+    } else if (!selectsCassandra(config)
         // The local copy of Cassandra's newest events.
         && !Files.exists(journalDir(swarmDir).resolve("cassandra-tail"))) {
       LOG.warn("{} was damaged; written again, as this manager has never used Cassandra", file);
@@ -120,7 +122,7 @@ public final class JournalLocation {
     }
   }
 
-  public static boolean isInCassandra(Config config) {
+  public static boolean selectsCassandra(Config config) {
     return config.getString("skep.journal").equalsIgnoreCase(JournalKind.CASSANDRA.name());
   }
 

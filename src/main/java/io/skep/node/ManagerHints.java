@@ -17,11 +17,11 @@ public final class ManagerHints {
           + " see \"Renumber a swarm\" in docs/nodes.md.";
 
   private final Map<NodeId, String> announced = new ConcurrentHashMap<>();
-  private volatile List<String> given = List.of();
+  private volatile List<String> fromOperator = List.of();
   private volatile List<String> discovered = List.of();
 
-  public void setGiven(List<String> addresses) {
-    given = List.copyOf(addresses);
+  public void setFromOperator(List<String> addresses) {
+    fromOperator = List.copyOf(addresses);
   }
 
   public void setDiscovered(List<String> addresses) {
@@ -37,6 +37,9 @@ public final class ManagerHints {
   }
 
   public List<String> all() {
-    return Stream.of(given, discovered, announced()).flatMap(List::stream).distinct().toList();
+    return Stream.of(fromOperator, discovered, announced())
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
   }
 }

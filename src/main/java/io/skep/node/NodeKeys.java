@@ -67,7 +67,7 @@ public final class NodeKeys {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
-  public static NodeKeys empty(Path swarmDir) {
+  public static NodeKeys createEmpty(Path swarmDir) {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.open(keysDir(swarmDir)));
   }
 
@@ -76,7 +76,7 @@ public final class NodeKeys {
     return new NodeKeys(keysDir(swarmDir), KeyStoreFile.unlock(keysDir(swarmDir), key));
   }
 
-  public void createShared(SecureRandom random) {
+  public void createManagerKeys(SecureRandom random) {
     keyStore.write(KeyStoreFile.VAULT, randomKey(random));
     keyStore.write(KeyStoreFile.JOURNAL, randomKey(random));
   }
@@ -86,7 +86,7 @@ public final class NodeKeys {
    * payload keys are copied, so that old secrets stay readable; the journal key is new.
    */
   public NodeKeys forRestored(Path swarmDir, SecureRandom random) throws IOException {
-    NodeKeys next = empty(swarmDir);
+    NodeKeys next = createEmpty(swarmDir);
     next.keyStore.write(KeyStoreFile.VAULT, read(KeyStoreFile.VAULT));
     next.replaceJournalKey(random);
     if (Files.exists(payloadFile())) {
@@ -108,12 +108,12 @@ public final class NodeKeys {
   public void installShared(Shared shared) throws IOException {
     keyStore.write(KeyStoreFile.VAULT, shared.vault());
     keyStore.write(KeyStoreFile.JOURNAL, shared.journal());
-    PayloadKeys.install(payloadFile(), vault(), shared.payloads());
+    PayloadKeys.install(payloadFile(), vaultCipher(), shared.payloads());
     payloads = null;
   }
 
   /** Returns the keys to send to a new manager, along with the location of the swarm's journal. */
-  public Shared shared(String journalLocation) {
+  public Shared exportShared(String journalLocation) {
     try {
       return new Shared(
           read(KeyStoreFile.VAULT),
@@ -133,13 +133,13 @@ public final class NodeKeys {
     payloads = null;
   }
 
-  public SecretCipher vault() {
+  public SecretCipher vaultCipher() {
     return SecretCipher.of(read(KeyStoreFile.VAULT));
   }
 
   /** Returns the cipher for secrets and configs, which uses the vault key and the payload keys. */
-  public SwarmSecretBox secretBox() throws IOException {
-    return new SwarmSecretBox(vault(), payloads());
+  public SwarmSecretBox payloadCipher() throws IOException {
+    return new SwarmSecretBox(vaultCipher(), payloads());
   }
 
   /** Always returns the same instance, so that destroyed keys are not sent to new managers. */
@@ -154,8 +154,8 @@ public final class NodeKeys {
 
   /** Refuses to re-create a lost file, because new keys cannot decrypt secrets and configs. */
   private PayloadKeys openPayloads() throws IOException {
-    SecretCipher vault = vault();
-    if (Files.notExists(payloadFile()) && DataDirectory.hasRun(swarmDir())) {
+    SecretCipher vault = vaultCipher();
+    if (Files.notExists(payloadFile()) && DataDirectory.hasAgentRun(swarmDir())) {
       throw DamagedFiles.error(swarmDir(), payloadFile(), "it is missing");
     }
     try {
@@ -185,7 +185,7 @@ public final class NodeKeys {
     return created;
   }
 
-  public PayloadKey journal() {
+  public PayloadKey journalKey() {
     return PayloadKey.of(read(KeyStoreFile.JOURNAL));
   }
 
@@ -211,7 +211,7 @@ public final class NodeKeys {
   }
 
   private UnlockKey unlockKey(Sealed key) {
-    return UnlockKey.parse(vault().open(key))
+    return UnlockKey.parse(vaultCipher().decrypt(key))
         .orElseThrow(() -> new IllegalStateException("the swarm's unlock key is invalid"));
   }
 

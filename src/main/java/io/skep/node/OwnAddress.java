@@ -54,21 +54,21 @@ public final class OwnAddress {
     }
   }
 
-  public OwnAddress(Path swarm) {
-    this.folder = swarm;
-    this.stored = read(swarm);
+  public OwnAddress(Path swarmDir) {
+    this.folder = swarmDir;
+    this.stored = read(swarmDir);
   }
 
-  private static Stored read(Path swarm) {
+  private static Stored read(Path swarmDir) {
     try {
-      if (Files.exists(swarm.resolve(FILE))) {
-        Stored found = MAPPER.readValue(Files.readAllBytes(swarm.resolve(FILE)), Stored.class);
+      if (Files.exists(swarmDir.resolve(FILE))) {
+        Stored found = MAPPER.readValue(Files.readAllBytes(swarmDir.resolve(FILE)), Stored.class);
         if (found != null) {
           return found;
         }
       }
-      if (Files.exists(swarm.resolve(LEGACY_SEEN_FILE))) {
-        String seen = Files.readString(swarm.resolve(LEGACY_SEEN_FILE));
+      if (Files.exists(swarmDir.resolve(LEGACY_SEEN_FILE))) {
+        String seen = Files.readString(swarmDir.resolve(LEGACY_SEEN_FILE));
         AddressSource fixed = new AddressSource(AddressSource.Kind.FIXED, "", seen, List.of());
         return new Stored(Map.of(AddressUse.ADVERTISED, fixed), List.of());
       }
@@ -196,15 +196,15 @@ public final class OwnAddress {
   }
 
   /** Records that the managers must be informed about a new address, even after a restart. */
-  public void markMoved() throws IOException {
+  public void markChanged() throws IOException {
     AtomicFile.replace(folder.resolve(MOVED_MARKER_FILE), new byte[0], AtomicFile.PUBLIC);
   }
 
-  public boolean hasUnreportedMove() {
+  public boolean hasUnreportedChange() {
     return Files.exists(folder.resolve(MOVED_MARKER_FILE));
   }
 
-  public void markMoveReported() {
+  public void markChangeReported() {
     try {
       Files.deleteIfExists(folder.resolve(MOVED_MARKER_FILE));
     } catch (IOException e) {

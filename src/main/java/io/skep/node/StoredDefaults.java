@@ -16,22 +16,22 @@ public final class StoredDefaults {
   private volatile int format;
 
   /** Falls back to 0.4.0, because managers before 0.5.0 do not report their defaults. */
-  public StoredDefaults(Path swarm) {
-    this.file = swarm.resolve("defaults");
+  public StoredDefaults(Path swarmDir) {
+    this.file = swarmDir.resolve("defaults");
     try {
       format = Integer.parseInt(Files.readString(file).strip());
     } catch (IOException | NumberFormatException _) {
-      format = Release.FOURTH.format();
+      format = Release.V0_4.format();
     }
   }
 
-  public int get() {
+  public int format() {
     return format;
   }
 
   /** Records that the leader runs release 0.3.0 or an earlier one; all have the same defaults. */
-  public void setToThirdRelease() {
-    set(Release.THIRD.format());
+  public void setToVersion030() {
+    set(Release.V0_3.format());
   }
 
   public void set(int reported) {

@@ -22,11 +22,11 @@ public final class StoredFormat implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);
 
   private final Path file;
-  private int stored = Release.FIRST.format();
+  private int stored = Release.V0_1.format();
 
   /** Throws {@link StartupException} if this release cannot read the swarm in this directory. */
-  public StoredFormat(Path swarm) {
-    this.file = swarm.resolve("format");
+  public StoredFormat(Path swarmDir) {
+    this.file = swarmDir.resolve("format");
     try {
       if (Files.exists(file)) {
         stored = Integer.parseInt(Files.readString(file).strip());
@@ -37,21 +37,21 @@ public final class StoredFormat implements ViewListener {
     } catch (IOException e) {
       throw new StartupException(file + ": " + e, e);
     }
-    requireReadable(swarm, stored);
+    requireReadable(swarmDir, stored);
   }
 
-  public static void requireReadable(Path data, int format) {
+  public static void requireReadable(Path dataDir, int format) {
     if (format > Release.CURRENT.format()) {
       throw new StartupException(
           "%s has format %d (expected: at most %d for Skep %s): install the newer Skep that wrote it"
-              .formatted(data, format, Release.CURRENT.format(), Release.CURRENT.version()));
+              .formatted(dataDir, format, Release.CURRENT.format(), Release.CURRENT.version()));
     }
   }
 
   @Override
   public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
-    if (view.format() > stored) {
-      stored = view.format();
+    if (view.storageFormat() > stored) {
+      stored = view.storageFormat();
       try {
         AtomicFile.replace(
             file, (stored + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);

@@ -51,12 +51,12 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
 
   @Override
   public Sealed seal(String text) {
-    return secretCipher.seal(text);
+    return secretCipher.encrypt(text);
   }
 
   @Override
   public String decrypt(Sealed sealed) {
-    return secretCipher.open(sealed);
+    return secretCipher.decrypt(sealed);
   }
 
   @Override
@@ -71,7 +71,8 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */
   public void destroyRemovedKeys(List<LoggedEvent> events) {
-    List<String> removed = events.stream().flatMap(DestroyedKeys::ownersAfter).distinct().toList();
+    List<String> removed =
+        events.stream().flatMap(DestroyedKeys::removedObjects).distinct().toList();
     if (!removed.isEmpty()) {
       pendingKeys.addAndGet(removed.size());
       shredder.execute(() -> destroyAndScheduleSave(removed));

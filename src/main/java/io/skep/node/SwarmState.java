@@ -54,7 +54,7 @@ public record SwarmState(
 
   static final String FILE = "state.json";
   private static final String LOOPBACK = "127.0.0.1";
-  static final String LEFT_FILE = "left.json";
+  static final String LEAVING_FILE = "left.json";
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /**
@@ -142,7 +142,7 @@ public record SwarmState(
    * kept, because without any address the node could never reach its swarm again.
    */
   public SwarmState withKnownManagers(List<String> reported) {
-    List<String> others = reported.stream().filter(each -> !each.equals(advertised())).toList();
+    List<String> others = reported.stream().filter(each -> !each.equals(controlAddress())).toList();
     return others.isEmpty() ? this : withManagers(others);
   }
 
@@ -186,37 +186,37 @@ public record SwarmState(
         dataPathAddress);
   }
 
-  public String raft() {
+  public String raftAddress() {
     return new AdvertiseAddress.HostPort(advertiseAddress, raftPort).toString();
   }
 
-  public String advertised() {
+  public String controlAddress() {
     return new AdvertiseAddress.HostPort(advertiseAddress, advertisePort).toString();
   }
 
   /** Reads the state from this directory; empty if there is none or the node is leaving. */
-  public static Optional<SwarmState> read(Path swarm) {
-    return read(swarm, FILE);
+  public static Optional<SwarmState> read(Path swarmDir) {
+    return read(swarmDir, FILE);
   }
 
-  public static boolean existsIn(Path swarm) {
-    return Files.exists(swarm.resolve(FILE));
+  public static boolean existsIn(Path swarmDir) {
+    return Files.exists(swarmDir.resolve(FILE));
   }
 
   /** Reads the state of a swarm that this node has started to leave. */
-  public static Optional<SwarmState> readLeft(Path swarm) {
-    return read(swarm, LEFT_FILE);
+  public static Optional<SwarmState> readLeaving(Path swarmDir) {
+    return read(swarmDir, LEAVING_FILE);
   }
 
-  private static Optional<SwarmState> read(Path swarm, String name) {
-    Path file = swarm.resolve(name);
+  private static Optional<SwarmState> read(Path swarmDir, String name) {
+    Path file = swarmDir.resolve(name);
     if (!Files.exists(file)) {
       return Optional.empty();
     }
     try {
       return Optional.of(parse(file));
     } catch (IOException e) {
-      throw DamagedFiles.error(swarm, file, e);
+      throw DamagedFiles.error(swarmDir, file, e);
     }
   }
 
@@ -229,13 +229,13 @@ public record SwarmState(
   }
 
   /** Records that this node is leaving the swarm. After a crash the daemon continues to leave. */
-  public void markLeft(Path swarm) throws IOException {
-    Directories.move(swarm.resolve(FILE), swarm.resolve(LEFT_FILE));
+  public void markLeaving(Path swarmDir) throws IOException {
+    Directories.move(swarmDir.resolve(FILE), swarmDir.resolve(LEAVING_FILE));
   }
 
   /** Writes the state; it is on disk when the method returns. */
-  public void write(Path swarm) throws IOException {
-    AtomicFile.replace(swarm.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
-    StateCopy.update(swarm);
+  public void write(Path swarmDir) throws IOException {
+    AtomicFile.replace(swarmDir.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
+    SwarmStateCopy.update(swarmDir);
   }
 }

@@ -29,7 +29,7 @@ public final class SwarmStateFile {
   public void storeManagers(List<String> managers) {
     latestManagers =
         managers; // each thread writes the latest value, so their order does not matter
-    Thread.ofVirtual().start(() -> update(state -> state.withKnownManagers(latestManagers)));
+    Thread.ofVirtual().start(() -> changeOrWarn(state -> state.withKnownManagers(latestManagers)));
   }
 
   /** Writes the state for the first time, which makes the node a member of the swarm. */
@@ -53,7 +53,7 @@ public final class SwarmStateFile {
   }
 
   /** Like {@link #change}, but only logs a failure. */
-  public void update(UnaryOperator<SwarmState> change) {
+  public void changeOrWarn(UnaryOperator<SwarmState> change) {
     try {
       change(change);
     } catch (IOException e) {

@@ -37,7 +37,7 @@ final class CanaryOutcome {
         return failureOf(canary, task.outcome().isError() ? "failed" : "exited with code 0");
       }
       if (task.runningAt() == null
-          && service.isDueElseWake(task.createdAt().plus(healthyTimeout))) {
+          && service.isDueElseSchedule(task.createdAt().plus(healthyTimeout))) {
         String timeoutText =
             UpdateDeadline.labelValue(spec).orElse(DEFAULT_HEALTHY_TIMEOUT.toMinutes() + "m");
         return failureOf(
@@ -52,7 +52,7 @@ final class CanaryOutcome {
     return progress
         .deadline()
         .filter(end -> progress.promotesAt().orElse(Instant.MAX).isAfter(end))
-        .filter(service::isDueElseWake)
+        .filter(service::isDueElseSchedule)
         .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE_LABEL))
         .map(
             timeoutText ->
@@ -63,7 +63,7 @@ final class CanaryOutcome {
                         + " ("
                         + CanaryPolicy.DEADLINE_LABEL
                         + ")",
-                    service.desiredIndex()));
+                    service.desiredStateIndex()));
   }
 
   private static Optional<Failure> failureOf(CanaryProgress.Canary canary, String problem) {

@@ -2,8 +2,8 @@ package io.skep.orchestrator;
 
 import io.skep.entity.node.Node;
 import io.skep.entity.service.ServiceCommand;
-import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.PromoteCanaries;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.NodeId;
 import io.skep.model.Rejection;
@@ -12,7 +12,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.state.CanaryProgress;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class CanaryPlan {
         if (service.service().isCanary(task.task().revision())) {
           canaries.add(task);
         } else if (isRolledBack(task, others)) {
-          service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex());
+          service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredStateIndex());
         } else {
           others.add(task);
         }
@@ -83,7 +83,7 @@ final class CanaryPlan {
   /** Plans the extracted canaries, given the slots that stay and those that this plan fills. */
   void plan(List<SlotTasks> keptSlots, Set<Long> addedSlots) {
     CanaryProgress progress = CanaryProgress.of(service.view(), service.id()).orElse(null);
-    if (progress == null || service.service().hasPaused()) {
+    if (progress == null || service.service().hasPausedUpdate()) {
       canaries.forEach(
           task -> service.plan().setDesired(task, TaskState.SHUTDOWN, service.entry().index()));
       return;
@@ -95,7 +95,8 @@ final class CanaryPlan {
     } else if (canaries.stream().noneMatch(SlotTask::isWanted)
         && !keptSlots.isEmpty()
         && keptSlots.stream().noneMatch(this::isOutdated)) {
-      promote("no canaries needed, as no task has to be replaced", true, service.desiredIndex());
+      promote(
+          "no canaries needed, as no task has to be replaced", true, service.desiredStateIndex());
     } else {
       Set<Long> canarySlots = prune(progress, keptSlots, addedSlots);
       createMissing(progress, keptSlots, canarySlots);
@@ -106,8 +107,8 @@ final class CanaryPlan {
   }
 
   private boolean isOutdated(SlotTasks slot) {
-    return slot.desiredTasks().isEmpty()
-        || slot.desiredTasks().stream().anyMatch(specDrift::isOutdated);
+    return slot.wantedTasks().isEmpty()
+        || slot.wantedTasks().stream().anyMatch(specDrift::isOutdated);
   }
 
   /** Stops the canaries that cannot stay, and returns the slot numbers of the others. */
@@ -119,7 +120,7 @@ final class CanaryPlan {
     for (SlotTask canary : canaries) {
       long slot = canary.task().slot();
       if (!slots.contains(slot)) {
-        service.plan().setDesired(canary, TaskState.REMOVE, service.desiredIndex());
+        service.plan().setDesired(canary, TaskState.REMOVE, service.desiredStateIndex());
       } else if (canary.isWanted()) {
         Optional<Long> lossEvent = lossEventIndex(canary);
         boolean stays =
@@ -130,7 +131,8 @@ final class CanaryPlan {
         if (!stays) {
           service
               .plan()
-              .setDesired(canary, TaskState.SHUTDOWN, lossEvent.orElse(service.desiredIndex()));
+              .setDesired(
+                  canary, TaskState.SHUTDOWN, lossEvent.orElse(service.desiredStateIndex()));
         }
       }
     }
@@ -142,9 +144,9 @@ final class CanaryPlan {
     NodeId id = canary.task().nodeId();
     Node node = service.node(id);
     if (id != null && (node == null || node.isDrained() || service.mustVacate(id))) {
-      return Optional.of(service.vacateCause(id));
+      return Optional.of(service.vacateCauseIndex(id));
     }
-    return canary.hasEnded() ? Optional.of(canary.entry().index()) : Optional.empty();
+    return canary.hasEnded() ? Optional.of(canary.versioned().index()) : Optional.empty();
   }
 
   /** Creates the missing canaries, unless this plan is still stopping earlier ones. */
@@ -158,20 +160,20 @@ final class CanaryPlan {
         .sorted(Comparator.comparing(slot -> !isOutdated(slot)))
         .limit(progress.desiredCount() - canarySlots.size())
         .filter(slot -> !service.plan().createsTaskIn(slot.slot().number()))
-        .forEach(slot -> service.createCanary(slot.slot().number(), service.desiredIndex()));
+        .forEach(slot -> service.createCanary(slot.slot().number(), service.desiredStateIndex()));
   }
 
   private void promoteOrWait(CanaryProgress progress) {
     long cause =
         progress.tasks().stream()
             .mapToLong(each -> each.entry().index())
-            .reduce(service.desiredIndex(), Math::max);
-    if (progress.promotesAt().filter(service::isDueElseWake).isPresent()) {
+            .reduce(service.desiredStateIndex(), Math::max);
+    if (progress.promotesAt().filter(service::isDueElseSchedule).isPresent()) {
       String after = service.service().spec().label(CanaryPolicy.PROMOTE_AFTER_LABEL).orElseThrow();
       promote("canaries promoted, as they were healthy for " + after, false, cause);
       return;
     }
-    UpdateStatus status = progress.phase().status(waitMessage(progress));
+    UpdateStatus status = progress.phase().updatingStatus(waitMessage(progress));
     if (!status.equals(service.service().updateStatus())) {
       addCommand(new SetUpdateStatus(service.service().revision(), status), cause);
     }
@@ -196,8 +198,8 @@ final class CanaryPlan {
     return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  private void promote(String message, boolean needless, long cause) {
-    addCommand(new PromoteCanaries(service.service().revision(), message, needless), cause);
+  private void promote(String message, boolean replacesNoTask, long cause) {
+    addCommand(new PromoteCanaries(service.service().revision(), message, replacesNoTask), cause);
   }
 
   private void rollBack(CanaryProgress progress, CanaryOutcome.Failure failure) {
@@ -207,8 +209,8 @@ final class CanaryPlan {
     if (rejection == null) {
       var status = new UpdateStatus(UpdateState.ROLLBACK_STARTED, start, null, failure.message());
       addCommand(
-          new FallBackService(
-              revision, status, RollbackLogin.keepsCurrent(service.view(), service.id())),
+          new RollBackFailedUpdate(
+              revision, status, RollbackCredentials.keepsCurrent(service.view(), service.id())),
           failure.cause());
     } else {
       String message =

@@ -4,7 +4,7 @@ import io.skep.entity.data.DataEvent;
 import io.skep.entity.node.Node;
 import io.skep.entity.node.NodeEvent;
 import io.skep.entity.task.Task;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -43,7 +43,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     Plan.Builder builder = new Plan.Builder();
     Versioned<Node> node = view.nodes().get(id);
     if (node == null) {
-      long removalIndex = view.removalOf("node", id.value()).orElse(view.index());
+      long removalIndex = view.removalIndex("node", id.value()).orElse(view.index());
       updateStatuses(view, id, builder, removalIndex, task -> orphaned(now, task.value().status()));
     } else if (node.value().isDown()) {
       Instant orphanAt = node.value().updatedAt().plus(ORPHAN_TIMEOUT);
@@ -72,7 +72,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       SwarmView view,
       NodeId id,
       Plan.Builder builder,
-      long cause,
+      long causeIndex,
       Function<Versioned<Task>, TaskStatus> newStatus) {
     for (TaskId task : view.tasksOn(id)) {
       Versioned<Task> entry = view.tasks().get(task);
@@ -84,7 +84,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
       TaskStatus before = entry.value().status();
       TaskStatus after = newStatus.apply(entry);
       if (!after.equals(before)) {
-        builder.addTaskCommand(task, new SettleTaskStatus(after), cause);
+        builder.addTaskCommand(task, new SetTaskStatus(after), causeIndex);
       }
     }
   }
@@ -93,7 +93,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
   private static boolean isEvicted(SwarmView view, NodeId id, Node node, Task task) {
     return !node.isDrained()
         && task.isRunnable()
-        && (!Eligibility.meets(id, node, task.spec().placement())
+        && (!Eligibility.meetsConstraints(id, node, task.spec().placement())
             || (!task.hasStarted()
                 && new VolumeBackups(new LocalData(view)).sourceOnOtherNode(task).isPresent()));
   }
@@ -139,7 +139,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
               .collect(Collectors.toSet());
       case DataEvent changed ->
           changed.services().stream()
-              .flatMap(service -> new LocalData(before).of(service).stream())
+              .flatMap(service -> new LocalData(before).recordsOf(service).stream())
               .filter(record -> record.lastBackup() != null)
               .map(record -> new LocalData(after).currentNode(record.host()))
               .filter(after.nodes()::containsKey)

@@ -2,14 +2,14 @@ package io.skep.orchestrator;
 
 import io.skep.entity.service.Service;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.DrainProgress.Departure;
 import io.skep.orchestrator.DrainProgress.Phase;
+import io.skep.orchestrator.DrainProgress.TaskProgress;
 import io.skep.state.LocalData;
 import io.skep.state.NodeDrain;
 import io.skep.state.SwarmView;
@@ -56,11 +56,11 @@ final class Departures {
         dryRun);
   }
 
-  List<Departure> all() {
+  List<TaskProgress> all() {
     if (service != null) {
       ServicePlanner.planAllSlots(context());
     }
-    List<Departure> all = new ArrayList<>();
+    List<TaskProgress> all = new ArrayList<>();
     for (SlotTasks slot :
         service != null && service.spec().isGlobal()
             ? SlotTasks.byNode(view, id)
@@ -83,10 +83,10 @@ final class Departures {
         && (ended == null || !ended.isBefore(drain.since()));
   }
 
-  private Departure departureOf(SlotTasks slot, SlotTask task) {
+  private TaskProgress departureOf(SlotTasks slot, SlotTask task) {
     List<SlotTask> laterTasks =
         slot.tasks().stream()
-            .filter(other -> other.entry().createdIndex() > task.entry().createdIndex())
+            .filter(other -> other.versioned().createdIndex() > task.versioned().createdIndex())
             .filter(
                 other -> !node.equals(other.task().nodeId()) && isCanary(other) == isCanary(task))
             .filter(other -> other.isWanted() || !other.task().createdAt().isBefore(drain.since()))
@@ -97,10 +97,11 @@ final class Departures {
     PhaseAndReason status;
     boolean staysUntilDeadline = false;
     if (task.task().isRunnable()) {
-      DrainWait waitReason = // A one-off task is one that "skep run" has started.
+      DrainWaitReason waitReason = // A one-off task is one that "skep run" has started.
           dryRun
               .drainWaitOf(task.id())
-              .orElse(OneOff.isOneOff(id) ? DrainWait.ONE_OFF : DrainWait.REPLACEMENT);
+              .orElse(
+                  OneOffNames.isOneOff(id) ? DrainWaitReason.ONE_OFF : DrainWaitReason.REPLACEMENT);
       staysUntilDeadline =
           !dryRun.hasStateChange(task)
               && (waitReason.lastsToDeadline()
@@ -111,7 +112,7 @@ final class Departures {
               : new PhaseAndReason(
                   Phase.WAITING,
                   problem
-                      .filter(_ -> waitReason == DrainWait.REPLACEMENT)
+                      .filter(_ -> waitReason == DrainWaitReason.REPLACEMENT)
                       .orElse(waitReason.message()));
     } else if (!task.hasEnded() && !view.node(node).orElseThrow().value().isDown()) {
       status = new PhaseAndReason(Phase.STOPPING, "");
@@ -122,7 +123,7 @@ final class Departures {
         !task.isWanted()
             && drain.isOverdue(
                 Objects.requireNonNullElse(task.task().endedAt(), task.task().updatedAt()));
-    return new Departure(
+    return new TaskProgress(
         task.id(),
         task.task(),
         status.phase(),
@@ -138,7 +139,7 @@ final class Departures {
       boolean isStable =
           replacement.task().desired() == TaskState.COMPLETE
               || replacement.hasEnded()
-              || new DrainPace(context()).isStable(replacement);
+              || new DrainThrottle(context()).isStable(replacement);
       return new PhaseAndReason(isStable ? Phase.MOVED : Phase.STARTING, leftDataMessage(task));
     }
     if (replacement != null && replacement.isUnplaceable() && staysWithData(task)) {
@@ -163,7 +164,7 @@ final class Departures {
   private String leftDataMessage(SlotTask task) {
     LocalData data = new LocalData(view);
     String name = task.task().serviceName();
-    return data.of(name).stream()
+    return data.recordsOf(name).stream()
         .filter(record -> data.currentNode(record.host()).equals(node))
         .filter(
             record ->

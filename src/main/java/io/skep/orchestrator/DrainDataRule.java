@@ -35,12 +35,12 @@ public final class DrainDataRule {
             .filter(
                 each ->
                     each.getValue().actions().stream()
-                        .anyMatch(move -> !move.leftBehind().isEmpty()))
+                        .anyMatch(move -> !move.volumesLeftBehind().isEmpty()))
             .map(each -> view.service(each.getKey()).orElseThrow().value().name());
     Stream<String> stopped =
         view.services().values().stream()
             .map(Versioned::value)
-            .filter(service -> service.isStopped() && leavesData(view, service.spec(), node))
+            .filter(service -> service.isStopped() && leavesDataBehind(view, service.spec(), node))
             .map(Service::name)
             .sorted();
     return Stream.of(fromForecast, stopped, fromDeployments.stream())
@@ -54,13 +54,13 @@ public final class DrainDataRule {
    * the policy Never it waits for its node, and under Freely it needs no data. A volume's "home" is
    * the node with its current data.
    */
-  public static boolean leavesData(SwarmView view, ServiceSpec spec, NodeId node) {
+  public static boolean leavesDataBehind(SwarmView view, ServiceSpec spec, NodeId node) {
     DataPolicy policy = view.dataPolicy(spec, node);
     List<String> volumes =
         Optional.ofNullable(spec.taskTemplate())
             .map(LocalVolumes::allDataSources)
             .orElse(List.of());
-    return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.Freely)
+    return !(policy instanceof DataPolicy.Never || policy instanceof DataPolicy.MoveFreely)
         && view.shared().homes().of(String.valueOf(spec.name())).values().stream()
             .flatMap(slot -> slot.homesOf(volumes).stream())
             .anyMatch(home -> home.node().equals(node))
@@ -73,6 +73,8 @@ public final class DrainDataRule {
         Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
     return view.nodes().entrySet().stream()
         .filter(other -> !other.getKey().equals(node))
-        .anyMatch(other -> Eligibility.meets(other.getKey(), other.getValue().value(), placement));
+        .anyMatch(
+            other ->
+                Eligibility.meetsConstraints(other.getKey(), other.getValue().value(), placement));
   }
 }

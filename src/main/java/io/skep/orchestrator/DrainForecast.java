@@ -6,7 +6,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.DataPolicy;
@@ -45,15 +45,15 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       NodeId node,
       @Nullable String deadline,
       Meta meta,
-      Supplier<TaskId> ids,
-      ForecastBudget effort) {
+      Supplier<TaskId> newTaskIds,
+      ForecastBudget budget) {
     NodeSpec spec = DrainDeadline.draining(view.node(node).orElseThrow().value().spec(), deadline);
     DryRunSwarm drained = new DryRunSwarm(view, (before, after, event) -> {});
     drained.append(
         EntityKind.NODE.persistenceId(node.value()), new NodeEvent.NodeUpdated(spec), meta);
     // Assumes that the one-off tasks of "skep run" end immediately, as it does for jobs.
     view.tasksOn(node).stream()
-        .filter(task -> OneOff.isOneOff(view.task(task).orElseThrow().value().serviceId()))
+        .filter(task -> OneOffNames.isOneOff(view.task(task).orElseThrow().value().serviceId()))
         .forEach(
             task ->
                 drained.append(
@@ -67,7 +67,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       boolean global = GlobalDrain.isGlobal(view, service);
       Duration startOffset = global ? lastNonGlobalAction : Duration.ZERO;
       Outcome outcome =
-          Forecast.ofDrain(simulated, service, meta.time().plus(startOffset), ids, effort);
+          Forecast.ofDrain(simulated, service, meta.time().plus(startOffset), newTaskIds, budget);
       // Ignores global tasks on other draining nodes, whose timing depends on services that are not
       // simulated here.
       outcome =
@@ -77,8 +77,8 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
       for (Action action : outcome.actions()) {
         if (!global
             && node.equals(action.node())
-            && action.after().compareTo(lastNonGlobalAction) > 0) {
-          lastNonGlobalAction = action.after();
+            && action.delay().compareTo(lastNonGlobalAction) > 0) {
+          lastNonGlobalAction = action.delay();
         }
       }
     }
@@ -108,14 +108,14 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
                         action.task(),
                         action.slot(),
                         action.node(),
-                        action.after().plus(startOffset),
-                        action.leftBehind(),
+                        action.delay().plus(startOffset),
+                        action.volumesLeftBehind(),
                         action.canary()))
             .toList();
     return new Outcome(
         outcome.finalView(),
         actions,
-        actions.isEmpty() ? Duration.ZERO : actions.getLast().after(),
+        actions.isEmpty() ? Duration.ZERO : actions.getLast().delay(),
         outcome.converged());
   }
 
@@ -131,11 +131,11 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
         && desiredTasks.stream().allMatch(task -> task.state() == TaskState.PENDING)
         && outcome.actions().stream()
             .noneMatch(
-                action -> action.after().isPositive() && drain.isOverdue(now.plus(action.after())));
+                action -> action.delay().isPositive() && drain.isOverdue(now.plus(action.delay())));
   }
 
   /** Whether the service must wait for the node that has its local volumes, however long. */
-  public boolean staysWithData(ServiceId id) {
+  public boolean waitsForDataNode(ServiceId id) {
     return Objects.requireNonNull(services.get(id))
         .finalView()
         .service(id)

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tasks the tasks that were on the node when the drain began, unless since deleted
  */
-public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
+public record DrainProgress(NodeDrain drain, List<TaskProgress> tasks) {
   /** Where a task is on its way off the node. */
   public enum Phase {
     /** The task has not been told to stop yet. */
@@ -40,7 +40,7 @@ public record DrainProgress(NodeDrain drain, List<Departure> tasks) {
    * @param overdue whether the task was still on the node at the deadline
    * @param stays whether the task is running, and cannot be replaced before the deadline
    */
-  public record Departure(
+  public record TaskProgress(
       TaskId id,
       Task task,
       Phase phase,

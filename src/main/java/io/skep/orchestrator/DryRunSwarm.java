@@ -73,12 +73,12 @@ public final class DryRunSwarm {
     Meta meta = new Meta(now, Principal.system("scheduler"), Cause.event(view.index()));
     for (Placements.Placed placed : placements.placed()) {
       TaskStatus status = status(now, TaskState.ASSIGNED, "assigned", null);
-      send(placed.task(), placed.command(status, null), meta);
+      send(placed.task(), placed.assignCommand(status, null), meta);
     }
     for (Placements.Waiting waiting : placements.waiting()) {
       TaskStatus status =
           status(now, TaskState.PENDING, "pending task scheduling", waiting.error());
-      send(waiting.task(), new TaskCommand.SettleTaskStatus(status), meta);
+      send(waiting.task(), new TaskCommand.SetTaskStatus(status), meta);
     }
   }
 

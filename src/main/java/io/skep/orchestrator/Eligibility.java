@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class Eligibility {
   private Eligibility() {}
 
-  public static boolean meets(NodeId id, Node node, @Nullable Placement placement) {
+  public static boolean meetsConstraints(NodeId id, Node node, @Nullable Placement placement) {
     List<String> constraints = placement == null ? null : placement.constraints();
     if (constraints == null || constraints.isEmpty()) {
       return true;
     }
-    ConstrainedNode facts = NodeFacts.of(id, node);
+    ConstrainedNode facts = NodeFacts.forConstraints(id, node);
     return constraints.stream().allMatch(text -> Constraint.parseLenient(text).matches(facts));
   }
 

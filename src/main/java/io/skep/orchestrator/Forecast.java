@@ -84,8 +84,8 @@ public final class Forecast {
   /**
    * An action on a task.
    *
-   * @param after the time since the change
-   * @param leftBehind the local volumes that a new task starts without
+   * @param delay the time since the change
+   * @param volumesLeftBehind the local volumes that a new task starts without
    * @param canary whether the task is a canary at that time
    */
   public record Action(
@@ -93,8 +93,8 @@ public final class Forecast {
       TaskId task,
       long slot,
       @Nullable NodeId node,
-      Duration after,
-      List<LeftData> leftBehind,
+      Duration delay,
+      List<LeftData> volumesLeftBehind,
       boolean canary) {
     /** Returns the nodes on which these actions start tasks. */
     public static List<NodeId> startNodes(List<Action> actions) {
@@ -178,12 +178,12 @@ public final class Forecast {
   /** Runs until nothing is left to do; returns false if that takes too long. */
   private boolean run(boolean promoteCanaries) {
     long requestedTasks =
-        ServiceLimits.tasks(swarm.view().service(id).orElseThrow().value().spec());
+        ServiceLimits.slotCount(swarm.view().service(id).orElseThrow().value().spec());
     long tasks = Math.min(requestedTasks, budget.limits().max(Limit.TASKS)) + changedTasks.size();
     long maxRounds = MAX_BASE_ROUNDS + ROUNDS_PER_TASK * tasks;
     for (long round = 0; round < maxRounds && budget.shouldContinue().getAsBoolean(); round++) {
       long before = swarm.view().index();
-      new InstantImages().plan(swarm.view(), id, now).commands().forEach(this::execute);
+      new InstantImageTransfers().plan(swarm.view(), id, now).commands().forEach(this::execute);
       Plan plan = planner.plan(swarm.view(), now);
       plan.commands().stream().filter(PlannedCommand::creates).forEach(this::execute);
       plan.commands().stream()
@@ -198,7 +198,7 @@ public final class Forecast {
       }
       if (swarm.view().index() == before) {
         Instant wakeAt =
-            Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.wakeAt(id).stream())
+            Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.nextDeadline(id).stream())
                 .min(Instant::compareTo)
                 .orElse(null);
         if (wakeAt == null) {
@@ -223,7 +223,8 @@ public final class Forecast {
   }
 
   private void execute(PlannedCommand plannedCommand) {
-    if (plannedCommand instanceof PlannedCommand.ToService(_, ServiceCommand.FallBackService _, _)
+    if (plannedCommand
+            instanceof PlannedCommand.ToService(_, ServiceCommand.RollBackFailedUpdate _, _)
         && swarm.view().service(id).orElseThrow().value().awaitsPromotion()) {
       // Skips the rollback, so that the outcome shows the canary that finds no node, and why.
       return;
@@ -232,7 +233,7 @@ public final class Forecast {
   }
 
   private void onEvent(SwarmView before, SwarmView after, LoggedEvent logged) {
-    scheduler.follow(after, List.of(logged));
+    scheduler.applyEvents(after, List.of(logged));
     planner.onEvent(after, logged);
     if (logged.kind() == EntityKind.TASK) {
       changedTasks.add(new TaskId(logged.id()));

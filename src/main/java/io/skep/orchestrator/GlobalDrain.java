@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  */
 final class GlobalDrain {
   private final ServiceContext service;
-  private final DrainPace pace;
+  private final DrainThrottle throttle;
   private final List<SlotTasks> allSlots;
 
   GlobalDrain(ServiceContext service, List<SlotTasks> allSlots) {
     this.service = service;
-    this.pace = new DrainPace(service);
+    this.throttle = new DrainThrottle(service);
     this.allSlots = allSlots;
   }
 
@@ -59,13 +59,13 @@ final class GlobalDrain {
   /** Stops the slot's tasks on its draining node, or records why they keep running for now. */
   void plan(SlotTasks slot) {
     NodeId node = Objects.requireNonNull(slot.slot().node());
-    for (SlotTask task : slot.desiredTasks()) {
-      if (pace.keepsRunning(task) && hasNonGlobalTasks(service.view(), node)) {
-        service.deferDrain(task, DrainWait.GLOBAL);
-      } else if (pace.keepsRunning(task) && isLastServing(task)) {
-        service.deferDrain(task, DrainWait.LAST_HEALTHY);
+    for (SlotTask task : slot.wantedTasks()) {
+      if (throttle.keepsRunning(task) && hasNonGlobalTasks(service.view(), node)) {
+        service.deferDrain(task, DrainWaitReason.GLOBAL);
+      } else if (throttle.keepsRunning(task) && isLastServing(task)) {
+        service.deferDrain(task, DrainWaitReason.LAST_HEALTHY);
       } else {
-        service.plan().setDesired(task, TaskState.SHUTDOWN, service.vacateCause(node));
+        service.plan().setDesired(task, TaskState.SHUTDOWN, service.vacateCauseIndex(node));
       }
     }
   }
@@ -74,7 +74,7 @@ final class GlobalDrain {
   private boolean isLastServing(SlotTask task) {
     return allSlots.stream()
             .flatMap(slot -> slot.tasks().stream())
-            .noneMatch(other -> pace.canServeFor(other, task))
+            .noneMatch(other -> throttle.canServeFor(other, task))
         && service.view().nodes().entrySet().stream()
             .anyMatch(each -> shouldServe(each.getKey(), each.getValue().value()));
   }
@@ -82,6 +82,6 @@ final class GlobalDrain {
   private boolean shouldServe(NodeId id, Node node) {
     return node.isActive()
         && !service.mustVacate(id)
-        && Eligibility.meets(id, node, service.template().placement());
+        && Eligibility.meetsConstraints(id, node, service.template().placement());
   }
 }

@@ -3,7 +3,7 @@ package io.skep.orchestrator;
 import io.skep.entity.node.Node;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskState;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,11 +17,11 @@ final class GlobalPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
-  private final SickNodes sickNodes;
+  private final BlockedNodes sickNodes;
 
   GlobalPlan(ServiceContext service) {
     this.service = service;
-    this.sickNodes = new SickNodes(service.view());
+    this.sickNodes = new BlockedNodes(service.view());
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -34,7 +34,7 @@ final class GlobalPlan {
     Set<NodeId> filledNodes = new HashSet<>();
     List<SlotTasks> updatable = new ArrayList<>();
     List<SlotTasks> paused = new ArrayList<>();
-    List<SlotTasks> refilled = new ArrayList<>();
+    List<SlotTasks> needingTask = new ArrayList<>();
     List<SlotTasks> draining = new ArrayList<>();
     List<SlotTasks> all = SlotTasks.byNode(service.view(), service.id());
     for (SlotTasks slot : all) {
@@ -44,12 +44,12 @@ final class GlobalPlan {
         stop(slot);
       } else if (node.isDrained()) {
         draining.add(slot);
-      } else if (rollingUpdate.isOccupied(slot)) {
+      } else if (rollingUpdate.needsNoNewTask(slot)) {
         filledNodes.add(id);
         restartSupervisor.reconcile(slot, rollingUpdate.isStartFirst());
         (acceptsTasks(node) ? updatable : paused).add(slot);
       } else if (acceptsTasks(node)) {
-        refilled.add(slot);
+        needingTask.add(slot);
       }
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
@@ -58,17 +58,17 @@ final class GlobalPlan {
           if (!filledNodes.contains(id)
               && acceptsTasks(node.value())
               && mayStay(id, node.value())) {
-            long cause = Math.max(service.desiredIndex(), node.index());
-            service.createImmediate(0, id, cause);
+            long causeIndex = Math.max(service.desiredStateIndex(), node.index());
+            service.createAndStart(0, id, causeIndex);
           }
         });
-    rollingUpdate.plan(updatable, refilled);
+    rollingUpdate.plan(updatable, needingTask);
     rollingUpdate.stopSurplus(paused);
     draining.forEach(new GlobalDrain(service, all)::plan);
     boolean hasLeavingTask = draining.stream().anyMatch(SlotTasks::isRunning);
     boolean hasWaitingTask =
         paused.stream()
-            .flatMap(slot -> slot.desiredTasks().stream())
+            .flatMap(slot -> slot.wantedTasks().stream())
             .anyMatch(task -> task.task().desired() == TaskState.READY);
     return hasWaitingTask || hasLeavingTask ? List.of() : updatable;
   }
@@ -83,15 +83,16 @@ final class GlobalPlan {
 
   /** Whether existing tasks may stay on the node, as they may on paused and draining nodes. */
   private boolean mayStay(NodeId id, Node node) {
-    return !service.mustVacate(id) && Eligibility.meets(id, node, service.template().placement());
+    return !service.mustVacate(id)
+        && Eligibility.meetsConstraints(id, node, service.template().placement());
   }
 
   private void stop(SlotTasks slot) {
     NodeId node = slot.slot().node();
-    long cause =
+    long causeIndex =
         node != null && (service.mustVacate(node) || service.isDrained(node))
-            ? service.vacateCause(node)
-            : service.desiredIndex();
-    slot.tasks().forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
+            ? service.vacateCauseIndex(node)
+            : service.desiredStateIndex();
+    slot.tasks().forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, causeIndex));
   }
 }

@@ -19,21 +19,21 @@ import java.util.stream.Stream;
  * failures use up no restart attempts and pause no update.
  */
 record Handover(SlotTask old, SlotTask replacement) {
-  static List<Handover> findIn(ServiceContext service, SlotTasks slot) {
+  static List<Handover> findIn(ServiceContext context, SlotTasks slot) {
     List<Handover> all = new ArrayList<>();
-    List<SlotTask> desiredTasks = slot.tasks().size() < 2 ? List.of() : slot.desiredTasks();
+    List<SlotTask> desiredTasks = slot.tasks().size() < 2 ? List.of() : slot.wantedTasks();
     for (SlotTask task : desiredTasks) {
       desiredTasks.stream()
           .filter(old -> old.id().equals(task.task().replaces()))
-          .filter(old -> !old.hasEnded() && !service.mustVacate(old.task().nodeId()))
+          .filter(old -> !old.hasEnded() && !context.mustVacate(old.task().nodeId()))
           .forEach(old -> all.add(new Handover(old, task)));
     }
     return all;
   }
 
-  static SlotTasks withoutReplacements(ServiceContext service, SlotTasks slot) {
+  static SlotTasks withoutReplacements(ServiceContext context, SlotTasks slot) {
     List<SlotTask> replacements =
-        findIn(service, slot).stream().map(Handover::replacement).toList();
+        findIn(context, slot).stream().map(Handover::replacement).toList();
     return replacements.isEmpty()
         ? slot
         : new SlotTasks(
@@ -45,14 +45,14 @@ record Handover(SlotTask old, SlotTask replacement) {
    * Creates the replacement of a task. An outdated task is replaced with its own spec, because a
    * drain must not roll out the current one, which may be why an update is paused.
    */
-  static void begin(ServiceContext service, SlotTask old, Instant notBefore, long causeIndex) {
+  static void begin(ServiceContext context, SlotTask old, Instant notBefore, long causeIndex) {
     Task task = old.task();
-    if (!SpecDrift.isOutdated(service.view(), service.service(), task)
-        || !dependenciesExist(service.view().shared(), task.spec())) {
-      service.createWaiting(task.slot(), null, notBefore, old.id(), causeIndex);
+    if (!SpecDrift.isOutdated(context.view(), context.service(), task)
+        || !dependenciesExist(context.view().shared(), task.spec())) {
+      context.createWaiting(task.slot(), null, notBefore, old.id(), causeIndex);
       return;
     }
-    service.createCopy(old.id(), null, notBefore, causeIndex);
+    context.createCopy(old.id(), null, notBefore, causeIndex);
   }
 
   private static boolean dependenciesExist(SharedObjects shared, TaskSpec spec) {
@@ -65,6 +65,6 @@ record Handover(SlotTask old, SlotTask replacement) {
             .allMatch(shared.configs()::containsKey)
         && Stream.ofNullable(spec.networks())
             .flatMap(List::stream)
-            .allMatch(network -> Endpoints.idOf(network.target(), shared) != null);
+            .allMatch(network -> Endpoints.findNetworkId(network.target(), shared) != null);
   }
 }

@@ -34,7 +34,7 @@ final class HistoryLength {
     long length = requested;
     if (length > DEFAULT_LENGTH) {
       // Caps by memory, because each task may have a different revision and so its own spec.
-      long specsThatFit = limits.max(Limit.SWARM_MEMORY) / Size.of(service.spec()).memory();
+      long specsThatFit = limits.max(Limit.SWARM_MEMORY) / Size.of(service.spec()).heapBytes();
       length = Math.min(length, Math.max(DEFAULT_LENGTH, specsThatFit));
     }
     long maxEndedTasks = limits.max(Limit.ENDED_TASKS);
@@ -45,7 +45,7 @@ final class HistoryLength {
     for (Map.Entry<ServiceId, Versioned<Service>> each : view.services().entrySet()) {
       Service other = each.getValue().value();
       long desiredTasks =
-          other.spec().isGlobal() ? view.nodes().size() : ServiceLimits.tasks(other.spec());
+          other.spec().isGlobal() ? view.nodes().size() : ServiceLimits.slotCount(other.spec());
       slots += Math.min(desiredTasks, view.tasksOf(each.getKey()).size());
     }
     return view.tasks().size() - slots <= maxEndedTasks

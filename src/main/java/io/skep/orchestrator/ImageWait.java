@@ -28,7 +28,10 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
   public static Optional<ImageWait> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     UpdateStatus status = service == null ? null : service.updateStatus();
-    return service == null || status == null || service.hasSettled() || service.hasPaused()
+    return service == null
+            || status == null
+            || service.hasNoOpenUpdate()
+            || service.hasPausedUpdate()
         ? Optional.empty()
         : awaitedImage(view, id, service).map(image -> new ImageWait(view, id, image, status));
   }
@@ -38,9 +41,9 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
     UpdateStatus status = service.updateStatus();
     boolean needsNoWait =
         service.canaries() != null
-            || (status != null && (status.hasImageDelivered() || service.hasSettled()));
+            || (status != null && (status.hasImageDelivered() || service.hasNoOpenUpdate()));
     return PinnedImage.in(service.spec().taskTemplate())
-        .filter(_ -> !needsNoWait && view.allows(Feature.IMAGE_SENDING))
+        .filter(_ -> !needsNoWait && view.supports(Feature.IMAGE_SENDING))
         .filter(
             _ ->
                 runnableTasks(view, id)
@@ -67,8 +70,9 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
   public PlannedCommand.ToService resumeCommand() {
     return new PlannedCommand.ToService(
         id,
-        new ServiceCommand.SetUpdateStatus(entry().value().revision(), status.withImageDelivered()),
-        entry().index());
+        new ServiceCommand.SetUpdateStatus(
+            versionedService().value().revision(), status.withImageDelivered()),
+        versionedService().index());
   }
 
   /** Returns the command that pauses or rolls back the update if the image cannot be delivered. */
@@ -77,12 +81,12 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
         new ServiceContext(
             view,
             id,
-            entry(),
+            versionedService(),
             now,
             () -> ServiceContext.DRY_RUN_TASK_ID,
             limits,
             new Plan.Builder());
-    UpdateConfig config = entry().value().rolloutConfig();
+    UpdateConfig config = versionedService().value().rolloutConfig();
     return new PlannedCommand.ToService(
         id,
         new UpdateTransitions(
@@ -91,10 +95,10 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
                 config == null ? UpdateConfig.of(0) : config,
                 new UpdateTimeout(service))
             .failureCommand(UpdateStatus.MISSING_IMAGE + reason),
-        entry().index());
+        versionedService().index());
   }
 
-  private Versioned<Service> entry() {
+  private Versioned<Service> versionedService() {
     return view.service(id).orElseThrow();
   }
 }

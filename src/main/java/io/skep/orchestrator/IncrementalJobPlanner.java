@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /** Plans a replicated job incrementally, by skipping the leading slots that have completed. */
 final class IncrementalJobPlanner implements IncrementalPlanner {
   private final ReplicatedJob job;
-  private final long iteration;
+  private final long runRevision;
   private final NavigableMap<Long, Set<TaskId>> openSlots = new TreeMap<>();
   private long completedSlots;
 
@@ -24,7 +24,7 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
    */
   IncrementalJobPlanner(ServiceContext service, ReplicatedJob job) {
     this.job = job;
-    this.iteration = service.service().revision();
+    this.runRevision = service.service().revision();
     for (TaskId id : service.view().tasksOf(service.id())) {
       service.view().task(id).ifPresent(entry -> onTaskChanged(id, entry.value()));
     }
@@ -32,7 +32,7 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
 
   @Override
   public boolean onTaskChanged(TaskId id, Task task) {
-    if (task.revision() != iteration || task.desired() == TaskState.REMOVE) {
+    if (task.revision() != runRevision || task.desired() == TaskState.REMOVE) {
       return true;
     }
     openSlots.computeIfAbsent(task.slot(), number -> new HashSet<>()).add(id);
@@ -59,6 +59,6 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
 
   private static boolean isDone(SlotTasks slot) {
     return slot.tasks().stream().allMatch(SlotTask::hasEnded)
-        && slot.desiredTasks().stream().allMatch(task -> task.task().state() == TaskState.COMPLETE);
+        && slot.wantedTasks().stream().allMatch(task -> task.task().state() == TaskState.COMPLETE);
   }
 }

@@ -86,7 +86,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
     }
     for (Slot each : List.copyOf(active)) {
       SlotTasks slot = readSlot(context, each);
-      if (!update.isOccupied(slot)) {
+      if (!update.needsNoNewTask(slot)) {
         return false;
       }
       tryToIdle(context.forDryRun(), slot);
@@ -113,7 +113,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
     RollingUpdate update = new RollingUpdate(dryRun, restarts);
     restarts.reconcile(slot, update.isStartFirst());
     UpdateLoad load = update.planSingleSlot(slot).orElse(null);
-    boolean awaitsUpdate = update.isWaiting(slot);
+    boolean awaitsUpdate = update.awaitsUpdate(slot);
     Plan plan = dryRun.plan().build();
     if (load == null || !plan.commands().isEmpty()) {
       return;

@@ -6,7 +6,7 @@ import io.skep.model.limit.Limit;
 import io.skep.model.spec.ReplicatedJob;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.TaskState;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.Versioned;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -63,7 +63,7 @@ final class JobPlan {
                 Math.min(total, maxCompletions) - completedSlots - usedSlots.size()));
     for (long number = completedSlots; missing > 0 && !mustWait; number++) {
       if (usedSlots.add(number)) {
-        service.createImmediate(number, null, service.desiredIndex());
+        service.createAndStart(number, null, service.desiredStateIndex());
         missing--;
       }
     }
@@ -81,10 +81,11 @@ final class JobPlan {
         filledNodes.add(node);
       }
       if (service.mustVacate(node) || service.isDrained(node)) {
-        long cause = node == null ? service.desiredIndex() : service.vacateCause(node);
+        long causeIndex =
+            node == null ? service.desiredStateIndex() : service.vacateCauseIndex(node);
         slot.tasks().stream()
             .filter(task -> !task.hasEnded() && restartSupervisor.mustLeave(task))
-            .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
+            .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, causeIndex));
       } else {
         restartSupervisor.reconcile(slot, false); // not start-first
       }
@@ -93,14 +94,14 @@ final class JobPlan {
       return;
     }
     Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
-    SickNodes sickNodes = new SickNodes(service.view());
+    BlockedNodes sickNodes = new BlockedNodes(service.view());
     nodes.forEach(
         (id, node) -> {
           if (!filledNodes.contains(id)
               && node.value().isReady()
               && isEligible(id, node.value())
               && sickNodes.blockingCondition(node.value(), service.service().spec()).isEmpty()) {
-            service.createImmediate(0, id, Math.max(service.desiredIndex(), node.index()));
+            service.createAndStart(0, id, Math.max(service.desiredStateIndex(), node.index()));
           }
         });
   }
@@ -108,11 +109,12 @@ final class JobPlan {
   /** Whether a task in the slot has run to its own end or still may; stopped tasks do not count. */
   private static boolean isFilled(SlotTasks slot) {
     return slot.tasks().stream()
-        .anyMatch(task -> task.isWanted() || task.task().outcome().countsAsRun());
+        .anyMatch(task -> task.isWanted() || task.task().outcome().countsAsJobRun());
   }
 
   private boolean isEligible(NodeId id, Node node) {
-    return node.isActive() && Eligibility.meets(id, node, service.template().placement());
+    return node.isActive()
+        && Eligibility.meetsConstraints(id, node, service.template().placement());
   }
 
   private static boolean isRunning(SlotTasks slot) {
@@ -148,12 +150,14 @@ final class JobPlan {
   }
 
   private void retire(SlotTask task) {
-    boolean scheduled = Schedule.isRequested(service.service().spec());
+    boolean scheduled = Schedule.isSetOn(service.service().spec());
     boolean keepsHistory = scheduled || service.service().runsNoTasks();
     service
         .plan()
         .setDesired(
-            task, keepsHistory ? TaskState.SHUTDOWN : TaskState.REMOVE, service.desiredIndex());
+            task,
+            keepsHistory ? TaskState.SHUTDOWN : TaskState.REMOVE,
+            service.desiredStateIndex());
     if (scheduled || task.task().serviceLabels().containsKey(Schedule.LABEL)) {
       mustWait |= !service.hasStopped(task);
     }

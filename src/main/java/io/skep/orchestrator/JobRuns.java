@@ -45,6 +45,6 @@ public final class JobRuns {
         lastAutomatic != null && lastAutomatic.kind() == Automatic.Kind.RUN
             ? lastAutomatic.since() - 1
             : service.revision();
-    return Schedule.isRequested(service.spec()) && task.revision() < lastUserRevision;
+    return Schedule.isSetOn(service.spec()) && task.revision() < lastUserRevision;
   }
 }

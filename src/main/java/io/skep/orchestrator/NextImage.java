@@ -9,7 +9,7 @@ import io.skep.model.spec.PullPolicy;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.container.ContainerSpec;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.Slot;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -40,8 +40,8 @@ public record NextImage(String image, List<NodeId> nodes) {
         || image == null
         || !mayPrePull(template, image)
         || PinnedImage.of(image).isPresent() // such an image is in no registry
-        || service.hasSettled()
-        || service.hasPaused()) {
+        || service.hasNoOpenUpdate()
+        || service.hasPausedUpdate()) {
       return Optional.empty();
     }
     List<Task> desiredTasks =
@@ -81,8 +81,8 @@ public record NextImage(String image, List<NodeId> nodes) {
         .map(Versioned::value)
         .filter(node -> node.isReady() && node.isActive())
         // false: ignores conditions that affect only networks
-        .filter(node -> SickNodes.preventingStart(node, false).findAny().isEmpty())
-        .filter(node -> Eligibility.meets(id, node, template.placement()))
+        .filter(node -> BlockedNodes.preventingStart(node, false).findAny().isEmpty())
+        .filter(node -> Eligibility.meetsConstraints(id, node, template.placement()))
         .isPresent();
   }
 

@@ -2,7 +2,7 @@ package io.skep.orchestrator;
 
 import io.skep.entity.task.TaskCommand;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -34,7 +34,7 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
     private final List<PlannedCommand> commands = new ArrayList<>();
     private final Set<TaskId> tasksWithStateChange = new HashSet<>();
     private final Set<Long> filledSlots = new HashSet<>();
-    private final Map<TaskId, DrainWait> drainWaits = new HashMap<>();
+    private final Map<TaskId, DrainWaitReason> drainWaits = new HashMap<>();
     private @Nullable Instant wakeAt;
 
     void create(TaskId id, TaskCreated task, long cause) {
@@ -46,18 +46,18 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
       return filledSlots.contains(slot);
     }
 
-    void recordDrainWait(TaskId task, DrainWait reason) {
+    void recordDrainWait(TaskId task, DrainWaitReason reason) {
       drainWaits.put(task, reason);
     }
 
-    Optional<DrainWait> drainWaitOf(TaskId task) {
+    Optional<DrainWaitReason> drainWaitOf(TaskId task) {
       return Optional.ofNullable(drainWaits.get(task));
     }
 
     /** Sets the task's desired state, unless it already has that or a later one. */
     void setDesired(SlotTask task, TaskState desired, long cause) {
       if (desired.isAfter(task.task().desired()) && tasksWithStateChange.add(task.id())) {
-        commands.add(new PlannedCommand.ToTask(task.id(), new DesireTaskState(desired), cause));
+        commands.add(new PlannedCommand.ToTask(task.id(), new SetDesiredState(desired), cause));
       }
     }
 

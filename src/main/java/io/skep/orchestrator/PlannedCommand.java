@@ -51,11 +51,11 @@ public sealed interface PlannedCommand {
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}
 
   /** A command of a stack deployment; {@code origin} describes the request that started it. */
-  record OfDeployment(DeploymentCause source, Meta origin, DeploymentOrder order, long cause)
+  record OfDeployment(DeploymentCause source, Meta origin, DeploymentAction command, long cause)
       implements PlannedCommand {
     /** Returns the command's metadata. Changes that a user requested carry that user's name. */
     public Meta meta(Meta plannerMeta) {
-      if (order instanceof DeploymentOrder.ToDeployment) {
+      if (command instanceof DeploymentAction.ToDeployment) {
         return plannerMeta;
       }
       return source.rollback()

@@ -34,7 +34,7 @@ final class ReplicatedDrain {
 
   private final ServiceContext service;
   private final RestartSupervisor restarts;
-  private final DrainPace pace;
+  private final DrainThrottle throttle;
   private final SpecDrift drift;
   private final List<SlotTasks> slots;
   private final List<Handover> handovers;
@@ -49,21 +49,23 @@ final class ReplicatedDrain {
   ReplicatedDrain(ServiceContext service, List<SlotTasks> slots, List<Handover> handovers) {
     this.service = service;
     this.restarts = new RestartSupervisor(service);
-    this.pace = new DrainPace(service);
+    this.throttle = new DrainThrottle(service);
     this.drift = new SpecDrift(service);
     this.slots = slots;
     this.handovers = handovers;
   }
 
   /** Counts the slots that a drain has stopped, so that an update does not stop the rest. */
-  UpdateLoad load() {
+  UpdateLoad updateLoad() {
     long down =
-        slots.stream().filter(slot -> isArriving(slot.newest()) && !slot.isRunning()).count();
+        slots.stream()
+            .filter(slot -> isDrainReplacement(slot.newest()) && !slot.isRunning())
+            .count();
     return new UpdateLoad(down, 0, 0, 0);
   }
 
   /** Whether the task replaces one from a drained node, and can be expected to run. */
-  private boolean isArriving(SlotTask task) {
+  private boolean isDrainReplacement(SlotTask task) {
     TaskId old = task.task().replaces();
     return old != null
         && task.task().isRunnable()
@@ -74,7 +76,7 @@ final class ReplicatedDrain {
 
   /** Whether a drain currently affects the service. */
   boolean isInProgress() {
-    return !handovers.isEmpty() || leavingTasks().findAny().isPresent() || load().busy() > 0;
+    return !handovers.isEmpty() || leavingTasks().findAny().isPresent() || updateLoad().busy() > 0;
   }
 
   private Stream<SlotTask> tasks() {
@@ -102,17 +104,19 @@ final class ReplicatedDrain {
     for (Handover each : handovers) {
       Handover earlier = latestByOldTask.put(each.old().id(), each);
       if (earlier != null) {
-        stop(earlier.replacement(), earlier.replacement().entry().index());
+        stop(earlier.replacement(), earlier.replacement().versioned().index());
       }
     }
     latestByOldTask.values().stream()
-        .filter(each -> isUnplanned(each.old()))
+        .filter(each -> hasNoPlannedChange(each.old()))
         .forEach(this::advance);
     Set<Long> movingSlots = new HashSet<>();
     handovers.forEach(each -> movingSlots.add(each.old().task().slot()));
     for (SlotTasks slot : slots) {
       for (SlotTask task : slot.tasks()) {
-        if (isLeaving(task) && !latestByOldTask.containsKey(task.id()) && isUnplanned(task)) {
+        if (isLeaving(task)
+            && !latestByOldTask.containsKey(task.id())
+            && hasNoPlannedChange(task)) {
           reasonToWait(slot, task, movingSlots)
               .ifPresentOrElse(
                   reason -> service.deferDrain(task, reason),
@@ -124,60 +128,62 @@ final class ReplicatedDrain {
 
   private void classifySlots(Instant drainedAt) {
     for (SlotTasks slot : slots) {
-      if (pace.isInDelay(slot)) {
+      if (throttle.isInDelay(slot)) {
         slotsInDelay.add(slot.slot().number());
-      } else if (pace.isDown(slot, drainedAt)) {
+      } else if (throttle.isDown(slot, drainedAt)) {
         unavailableSlots.add(slot.slot().number());
       }
     }
     unavailableSlots.addAll(slotsInDelay);
   }
 
-  private boolean isUnplanned(SlotTask task) {
+  private boolean hasNoPlannedChange(SlotTask task) {
     return !service.plan().hasStateChange(task)
         && !service.plan().createsTaskIn(task.task().slot());
   }
 
-  private Optional<DrainWait> reasonToWait(SlotTasks slot, SlotTask task, Set<Long> movingSlots) {
+  private Optional<DrainWaitReason> reasonToWait(
+      SlotTasks slot, SlotTask task, Set<Long> movingSlots) {
     if (service.dataMoveStopIndex(task).isPresent()) {
       return Optional.empty();
     }
-    if (Moves.destination(service.view(), task.task()).isPresent()) {
-      return Optional.of(DrainWait.DATA_COPY);
+    if (Moves.dataDestination(service.view(), task.task()).isPresent()) {
+      return Optional.of(DrainWaitReason.DATA_COPY);
     }
-    if (pace.staysForMaintenance(task)) {
-      return Optional.of(DrainWait.MAINTENANCE);
+    if (throttle.staysForMaintenance(task)) {
+      return Optional.of(DrainWaitReason.MAINTENANCE);
     }
     if (!restarts.mayRestart(slot, task)) {
-      return Optional.of(DrainWait.NO_RESTART);
+      return Optional.of(DrainWaitReason.NO_RESTART);
     }
-    if (pace.isMonitored(task)
+    if (throttle.isInUpdateMonitor(task)
         || slot.tasks().stream()
-            .anyMatch(other -> !pace.keepsRunning(other) && pace.isMonitored(other))) {
-      return Optional.of(DrainWait.UPDATE_MONITOR);
+            .anyMatch(
+                other -> !throttle.keepsRunning(other) && throttle.isInUpdateMonitor(other))) {
+      return Optional.of(DrainWaitReason.UPDATE_MONITOR);
     }
-    if (!pace.keepsRunning(task)) {
+    if (!throttle.keepsRunning(task)) {
       return Optional.empty();
     }
     if (isParallelismUsedUp(movingSlots, slotsInDelay)) {
-      return Optional.of(DrainWait.PARALLELISM);
+      return Optional.of(DrainWaitReason.PARALLELISM);
     }
-    if (!pace.startsFirst(task) && isParallelismUsedUp(movingSlots, unavailableSlots)) {
-      return Optional.of(DrainWait.OTHERS_UNHEALTHY);
+    if (!throttle.startsFirst(task) && isParallelismUsedUp(movingSlots, unavailableSlots)) {
+      return Optional.of(DrainWaitReason.OTHERS_UNHEALTHY);
     }
-    return pace.hasLocalData(task) ? reasonNotToStop(task) : Optional.empty();
+    return throttle.hasLocalData(task) ? reasonNotToStop(task) : Optional.empty();
   }
 
   private boolean isParallelismUsedUp(Set<Long> movingSlots, Set<Long> busySlots) {
-    return movingSlots.size() + (long) busySlots.size() >= pace.parallelism()
+    return movingSlots.size() + (long) busySlots.size() >= throttle.parallelism()
         && movingSlots.stream().filter(slot -> !busySlots.contains(slot)).count() + busySlots.size()
-            >= pace.parallelism();
+            >= throttle.parallelism();
   }
 
   private void beginHandover(SlotTask task, Set<Long> movingSlots) {
     Handover.begin(service, task, service.now(), cause(task));
     movingSlots.add(task.task().slot());
-    service.deferDrain(task, DrainWait.REPLACEMENT);
+    service.deferDrain(task, DrainWaitReason.REPLACEMENT);
   }
 
   private void advance(Handover handover) {
@@ -188,26 +194,26 @@ final class ReplicatedDrain {
       stop(replacement, cause(old)); // The drain was cancelled.
       return;
     }
-    service.deferDrain(old, DrainWait.REPLACEMENT);
+    service.deferDrain(old, DrainWaitReason.REPLACEMENT);
     if (service.dataMoveStopIndex(old).isPresent()) {
       stop(old, cause(old));
     } else if (drift.isOutdated(replacement) && !drift.isOutdated(old)) {
       // Only the placement has changed, which triggers no update. The next plan starts over.
-      stop(replacement, service.desiredIndex());
-    } else if (!pace.keepsRunning(old)) {
+      stop(replacement, service.desiredStateIndex());
+    } else if (!throttle.keepsRunning(old)) {
       stop(old, cause(old));
     } else if (service.mustVacate(target) || service.isDraining(target)) {
       // The next plan starts over, so that the task never has two replacements that may run.
-      stop(replacement, service.vacateCause(Objects.requireNonNull(target)));
-    } else if (service.isDueElseWake(replacement.task().notBefore())) {
+      stop(replacement, service.vacateCauseIndex(Objects.requireNonNull(target)));
+    } else if (service.isDueElseSchedule(replacement.task().notBefore())) {
       if (replacement.hasEnded()) {
         retry(
             handover,
             Collections.max(List.of(restarts.delay(replacement), MIN_RETRY_DELAY)),
-            replacement.entry().index());
-      } else if (pace.startsFirst(old)) {
+            replacement.versioned().index());
+      } else if (throttle.startsFirst(old)) {
         startFirst(old, replacement);
-      } else if (pace.hasLocalData(old) || isPrepared(replacement)) {
+      } else if (throttle.hasLocalData(old) || allowsOldToStop(replacement)) {
         stopFirst(old);
       }
     }
@@ -219,8 +225,10 @@ final class ReplicatedDrain {
   }
 
   private void startFirst(SlotTask old, SlotTask replacement) {
-    service.plan().setDesired(replacement, TaskState.RUNNING, replacement.entry().createdIndex());
-    if (pace.canServeFor(replacement, old)) {
+    service
+        .plan()
+        .setDesired(replacement, TaskState.RUNNING, replacement.versioned().createdIndex());
+    if (throttle.canServeFor(replacement, old)) {
       stop(old, cause(old));
     }
   }
@@ -240,15 +248,15 @@ final class ReplicatedDrain {
    * replacement has a node go first: otherwise one of them could be left as the last serving task,
    * and would stay until the deadline.
    */
-  private boolean isPrepared(SlotTask replacement) {
+  private boolean allowsOldToStop(SlotTask replacement) {
     return !TaskState.READY.isAfter(replacement.task().state())
         || (replacement.isUnplaceable()
             && handovers.stream().allMatch(each -> each.replacement().isUnplaceable()));
   }
 
-  private Optional<DrainWait> reasonNotToStop(SlotTask old) {
-    if (unavailableSlots.size() >= pace.parallelism()) {
-      return Optional.of(DrainWait.OTHERS_UNHEALTHY);
+  private Optional<DrainWaitReason> reasonNotToStop(SlotTask old) {
+    if (unavailableSlots.size() >= throttle.parallelism()) {
+      return Optional.of(DrainWaitReason.OTHERS_UNHEALTHY);
     }
     boolean isOnlyReplica =
         slots.size() >= service.service().spec().replicas().orElse(1L)
@@ -257,12 +265,13 @@ final class ReplicatedDrain {
                     task ->
                         task.isWanted()
                             && task.task().slot() != old.task().slot()
-                            && pace.awaitedDrainedNode(task)
+                            && throttle
+                                .awaitedDrainedNode(task)
                                 .filter(node -> node.equals(old.task().nodeId()))
                                 .isEmpty());
-    return isOnlyReplica || tasks().anyMatch(task -> pace.canServeFor(task, old))
+    return isOnlyReplica || tasks().anyMatch(task -> throttle.canServeFor(task, old))
         ? Optional.empty()
-        : Optional.of(DrainWait.LAST_HEALTHY);
+        : Optional.of(DrainWaitReason.LAST_HEALTHY);
   }
 
   private void stop(SlotTask task, long cause) {
@@ -278,6 +287,6 @@ final class ReplicatedDrain {
                 Optional.ofNullable(task.task().nodeId())
                     .flatMap(service.view()::node)
                     .map(Versioned::desiredIndex)
-                    .orElse(service.desiredIndex()));
+                    .orElse(service.desiredStateIndex()));
   }
 }

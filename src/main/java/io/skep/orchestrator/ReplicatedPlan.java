@@ -16,9 +16,9 @@ final class ReplicatedPlan {
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
 
-  ReplicatedPlan(ServiceContext unfiltered) {
-    this.canaries = new CanaryPlan(unfiltered);
-    this.service = unfiltered.withStableSpec();
+  ReplicatedPlan(ServiceContext current) {
+    this.canaries = new CanaryPlan(current);
+    this.service = current.withStableSpec();
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -30,11 +30,11 @@ final class ReplicatedPlan {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
     List<Handover> handovers = new ArrayList<>();
-    for (SlotTasks unfiltered :
+    for (SlotTasks current :
         canaries.extractCanaries(SlotTasks.byNumber(service.view(), service.id()))) {
-      handovers.addAll(Handover.findIn(service, unfiltered));
-      SlotTasks slot = Handover.withoutReplacements(service, unfiltered);
-      (rollingUpdate.isOccupied(slot) ? occupied : vacant).add(slot);
+      handovers.addAll(Handover.findIn(service, current));
+      SlotTasks slot = Handover.withoutReplacements(service, current);
+      (rollingUpdate.needsNoNewTask(slot) ? occupied : vacant).add(slot);
     }
     long replicas = service.service().spec().replicas().orElse(1L);
     long existingSlots = occupied.size() + (long) vacant.size();
@@ -53,7 +53,7 @@ final class ReplicatedPlan {
             .map(slot -> slot.slot().number())
             .toList();
     Set<Long> added = choice.selectToFill(keptNumbers, stopped, desiredSlots);
-    added.forEach(number -> service.createImmediate(number, null, service.desiredIndex()));
+    added.forEach(number -> service.createAndStart(number, null, service.desiredStateIndex()));
     List<SlotTasks> refilled =
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
@@ -64,12 +64,12 @@ final class ReplicatedPlan {
             each ->
                 service
                     .plan()
-                    .setDesired(each.replacement(), TaskState.REMOVE, service.desiredIndex()));
+                    .setDesired(each.replacement(), TaskState.REMOVE, service.desiredStateIndex()));
     ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
     if (canaries.awaitsPromotion()) {
       rollingUpdate.stopSurplus(kept);
     } else {
-      rollingUpdate.plan(kept, refilled, drain.load());
+      rollingUpdate.plan(kept, refilled, drain.updateLoad());
     }
     boolean isDraining = drain.isInProgress();
     if (isDraining) {
@@ -86,6 +86,7 @@ final class ReplicatedPlan {
 
   private void remove(SlotTasks slot) {
     slot.tasks()
-        .forEach(task -> service.plan().setDesired(task, TaskState.REMOVE, service.desiredIndex()));
+        .forEach(
+            task -> service.plan().setDesired(task, TaskState.REMOVE, service.desiredStateIndex()));
   }
 }

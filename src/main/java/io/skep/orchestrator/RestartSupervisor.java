@@ -33,7 +33,7 @@ final class RestartSupervisor {
 
   /** Replaces tasks that should run but have ended or lost their node, and starts due ones. */
   void reconcile(SlotTasks slot, boolean startFirst) {
-    for (SlotTask task : slot.desiredTasks()) {
+    for (SlotTask task : slot.wantedTasks()) {
       if (task.hasEnded() || mustLeave(task)) {
         if (service.isJob() && task.task().state() == TaskState.COMPLETE) {
           continue;
@@ -54,7 +54,7 @@ final class RestartSupervisor {
     if (task.task().desired() != TaskState.COMPLETE || task.task().state() == TaskState.PENDING) {
       return true;
     }
-    service.deferDrain(task, DrainWait.JOB);
+    service.deferDrain(task, DrainWaitReason.JOB);
     return false;
   }
 
@@ -64,8 +64,9 @@ final class RestartSupervisor {
       return;
     }
     NodeId node = task.task().nodeId();
-    long cause = task.hasEnded() || node == null ? task.entry().index() : service.vacateCause(node);
-    if (!slot.hasWantedAfter(task) && mayRestart(slot, task)) {
+    long cause =
+        task.hasEnded() || node == null ? task.versioned().index() : service.vacateCauseIndex(node);
+    if (!slot.hasNewerWanted(task) && mayRestart(slot, task)) {
       service.createWaiting(
           slot.slot().number(),
           slot.slot().node(),
@@ -73,7 +74,7 @@ final class RestartSupervisor {
               .now()
               .plus(
                   task.task().countsAsAttempt()
-                      ? RestartBackoff.delayAfter(service.view(), task.entry(), service.now())
+                      ? RestartBackoff.delayAfter(service.view(), task.versioned(), service.now())
                       : Duration.ZERO),
           task.id(),
           cause);
@@ -132,7 +133,8 @@ final class RestartSupervisor {
   }
 
   private boolean isDue(SlotTask task) {
-    return service.isDueElseWake(RestartBackoff.earliestStart(service.view(), task.entry()));
+    return service.isDueElseSchedule(
+        RestartBackoff.earliestStart(service.view(), task.versioned()));
   }
 
   private void startIfDue(SlotTasks slot, SlotTask task, boolean startFirst) {
@@ -145,8 +147,8 @@ final class RestartSupervisor {
       return;
     }
     if (!blocker.isWanted()
-        && service.isDueElseWake(stopTimeoutStart(task, blocker).plus(STOP_TIMEOUT))) {
-      service.plan().setDesired(task, service.targetState(), blocker.entry().index());
+        && service.isDueElseSchedule(stopTimeoutStart(task, blocker).plus(STOP_TIMEOUT))) {
+      service.plan().setDesired(task, service.targetState(), blocker.versioned().index());
     }
   }
 
@@ -195,7 +197,7 @@ final class RestartSupervisor {
   private static long causeOfStart(SlotTasks slot, SlotTask task) {
     return slot.olderThan(task).stream()
         .filter(SlotTask::hasEnded)
-        .mapToLong(other -> other.entry().index())
-        .reduce(task.entry().createdIndex(), Math::max);
+        .mapToLong(other -> other.versioned().index())
+        .reduce(task.versioned().createdIndex(), Math::max);
   }
 }

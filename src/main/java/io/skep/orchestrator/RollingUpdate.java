@@ -6,7 +6,7 @@ import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -31,12 +31,12 @@ final class RollingUpdate {
   private final UpdateTransitions transitions;
   private final UpdateTimeout timeout;
   private final UpdateFailures failures;
-  private final SickNodes sickNodes;
+  private final BlockedNodes sickNodes;
 
   RollingUpdate(ServiceContext service, RestartSupervisor restartSupervisor) {
     this.service = service;
     this.restartSupervisor = restartSupervisor;
-    this.sickNodes = new SickNodes(service.view());
+    this.sickNodes = new BlockedNodes(service.view());
     this.specDrift = new SpecDrift(service);
     UpdateConfig configured = service.service().rolloutConfig();
     this.config = configured == null ? DEFAULT_CONFIG : configured;
@@ -47,7 +47,7 @@ final class RollingUpdate {
   }
 
   private boolean isPaused() {
-    return service.service().hasPaused();
+    return service.service().hasPausedUpdate();
   }
 
   boolean isInProgress() {
@@ -63,8 +63,8 @@ final class RollingUpdate {
    * Whether the slot needs no new task: it has a task that should run, or its last task has ended
    * and may not restart. A rollback replaces the latter too, so that it always converges.
    */
-  boolean isOccupied(SlotTasks slot) {
-    if (!slot.desiredTasks().isEmpty()) {
+  boolean needsNoNewTask(SlotTasks slot) {
+    if (!slot.wantedTasks().isEmpty()) {
       return true;
     }
     return slot.newest().task().desired() != TaskState.REMOVE
@@ -96,7 +96,7 @@ final class RollingUpdate {
       stopSurplus(slots);
       return;
     }
-    List<SlotTasks> dirty = slots.stream().filter(this::needsUpdate).toList();
+    List<SlotTasks> toUpdate = slots.stream().filter(this::needsUpdate).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
     if (transitions.status() == null && !tasksOfUpdate(all).isEmpty()) {
       // The first plan's tasks were stored, but not its status. Begins the update first, so that
@@ -108,16 +108,16 @@ final class RollingUpdate {
     if (isInProgress() && failIfTooManyFailures(all, otherLoad)) {
       return;
     }
-    if (isInProgress() && dirty.stream().allMatch(this::hasTimedOut)) {
+    if (isInProgress() && toUpdate.stream().allMatch(this::hasTimedOut)) {
       transitions.complete(tasksOfUpdate(slots));
     }
-    if (dirty.isEmpty()) {
+    if (toUpdate.isEmpty()) {
       return;
     }
-    if (transitions.status() == null && dirty.stream().anyMatch(this::isOutdated)) {
+    if (transitions.status() == null && toUpdate.stream().anyMatch(this::isOutdated)) {
       transitions.begin();
     }
-    dirty.forEach(this::stopSurplusIn);
+    toUpdate.forEach(this::stopSurplusIn);
     if (ImageWait.awaitedImage(service.view(), service.id(), service.service()).isEmpty()) {
       startNextSlots(slots, otherLoad);
     }
@@ -142,12 +142,12 @@ final class RollingUpdate {
     return since != null
         && task.task().isServing()
         && !isBeingReplaced(task)
-        && service.isDueElseWake(since.plus(config.monitorOrDefault()));
+        && service.isDueElseSchedule(since.plus(config.monitorOrDefault()));
   }
 
   /** Returns the tasks that represent the slot: those that should run, or else the last one. */
   private static List<SlotTask> currentTasks(SlotTasks slot) {
-    List<SlotTask> desiredTasks = slot.desiredTasks();
+    List<SlotTask> desiredTasks = slot.wantedTasks();
     return desiredTasks.isEmpty() ? List.of(slot.newest()) : desiredTasks;
   }
 
@@ -162,7 +162,7 @@ final class RollingUpdate {
   }
 
   private List<SlotTask> upToDateTasks(SlotTasks slot) {
-    return slot.desiredTasks().stream().filter(task -> !specDrift.isOutdated(task)).toList();
+    return slot.wantedTasks().stream().filter(task -> !specDrift.isOutdated(task)).toList();
   }
 
   /** Whether the slot's new task is too late to wait for. The old one stays until it runs. */
@@ -181,7 +181,7 @@ final class RollingUpdate {
     List<SlotTask> failed = created.stream().filter(failures::hasFailed).toList();
     boolean isLate =
         failed.isEmpty()
-            && slot.desiredTasks().stream()
+            && slot.wantedTasks().stream()
                 .anyMatch(task -> specDrift.isOutdated(task) && !isBeingReplaced(task))
             && hasTimedOut(slot);
     return isLate ? List.of(bestUpToDateTask(slot).orElseGet(created::getLast)) : failed;
@@ -214,7 +214,7 @@ final class RollingUpdate {
    * does not go to the spec that caused the pause.
    */
   private void stopSurplusIn(SlotTasks slot) {
-    List<SlotTask> desiredTasks = slot.desiredTasks();
+    List<SlotTask> desiredTasks = slot.wantedTasks();
     if (desiredTasks.size() < 2) {
       return;
     }
@@ -226,8 +226,8 @@ final class RollingUpdate {
         next != null && !isEarly && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
     long cause = // the log index of the event that is recorded as the reason for stopping
         next != null && isStartFirst() && isRunning(next)
-            ? next.entry().index()
-            : service.desiredIndex();
+            ? next.versioned().index()
+            : service.desiredStateIndex();
     desiredTasks.stream()
         .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNext && task.equals(next)))
         .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
@@ -257,9 +257,9 @@ final class RollingUpdate {
     if (isPaused()) {
       return !hasPassedMonitor(next);
     }
-    boolean needsRoom = next.task().waitsForPredecessor();
+    boolean needsOldResources = next.task().waitsForPredecessor();
     boolean waitsForData = next.task().state() == TaskState.PENDING && holdsDataOnBlockedNode(slot);
-    boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;
+    boolean overlaps = (isStartFirst() || waitsForData) && !needsOldResources;
     return overlaps && !isRunning(next) && old.task().state() != TaskState.PENDING;
   }
 
@@ -269,13 +269,13 @@ final class RollingUpdate {
         .max(
             Comparator.comparing((SlotTask task) -> !isBeingReplaced(task))
                 .thenComparing(task -> task.task().state())
-                .thenComparingLong(task -> task.entry().createdIndex()))
+                .thenComparingLong(task -> task.versioned().createdIndex()))
         .orElseThrow();
   }
 
   /** Whether the slot runs with local volumes on a node too unhealthy to start its next task. */
   private boolean holdsDataOnBlockedNode(SlotTasks slot) {
-    return slot.desiredTasks().stream()
+    return slot.wantedTasks().stream()
         .anyMatch(
             task ->
                 isRunning(task)
@@ -287,7 +287,7 @@ final class RollingUpdate {
         .max(
             Comparator.comparing((SlotTask task) -> !isBeingReplaced(task))
                 .thenComparing(task -> task.task().desired())
-                .thenComparingLong(task -> -task.entry().createdIndex()));
+                .thenComparingLong(task -> -task.versioned().createdIndex()));
   }
 
   /** Whether the task is running on a node where it may stay. */
@@ -300,23 +300,29 @@ final class RollingUpdate {
     long freeParallelism = parallelism() - load(slots).plus(otherLoad).inProgress();
     List<SlotTasks> waiting =
         slots.stream()
-            .filter(this::isWaiting)
+            .filter(this::awaitsUpdate)
             .sorted(Comparator.comparing(SlotTasks::isRunning))
             .toList();
     for (SlotTasks slot : waiting) {
       if (freeParallelism-- <= 0) {
         return;
       }
-      if (slot.desiredTasks().stream().anyMatch(service.plan()::hasStateChange)) {
+      if (slot.wantedTasks().stream().anyMatch(service.plan()::hasStateChange)) {
         continue;
       }
       service.createWaiting(
-          slot.slot().number(), slot.slot().node(), service.now(), null, service.desiredIndex());
+          slot.slot().number(),
+          slot.slot().node(),
+          service.now(),
+          null,
+          service.desiredStateIndex());
       if (!isStartFirst() && !holdsDataOnBlockedNode(slot)) {
-        slot.desiredTasks()
+        slot.wantedTasks()
             .forEach(
                 task ->
-                    service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex()));
+                    service
+                        .plan()
+                        .setDesired(task, TaskState.SHUTDOWN, service.desiredStateIndex()));
       }
     }
   }
@@ -326,15 +332,15 @@ final class RollingUpdate {
   }
 
   /** Whether the slot is outdated and has no new task yet. */
-  boolean isWaiting(SlotTasks slot) {
+  boolean awaitsUpdate(SlotTasks slot) {
     return needsUpdate(slot) && upToDateTasks(slot).isEmpty() && !hasTimedOut(slot);
   }
 
   private UpdateLoad load(List<SlotTasks> slots) {
-    long inherited = slots.stream().filter(this::awaitsEarlierTask).count();
+    long awaitingEarlier = slots.stream().filter(this::awaitsEarlierTask).count();
     return new UpdateParallelism(service, this::tasksOfUpdate, timeout, config.delay())
         .load(slots)
-        .plus(new UpdateLoad(inherited, 0, 0, 0));
+        .plus(new UpdateLoad(awaitingEarlier, 0, 0, 0));
   }
 
   /**
@@ -343,7 +349,7 @@ final class RollingUpdate {
    */
   private boolean awaitsEarlierTask(SlotTasks slot) {
     return tasksOfUpdate(slot).isEmpty()
-        && slot.desiredTasks().stream()
+        && slot.wantedTasks().stream()
             .anyMatch(task -> isRunning(task) && specDrift.isOutdated(task))
         && upToDateTasks(slot).stream()
             .anyMatch(task -> task.isMadeByUpdate() && !isBeingReplaced(task) && !isRunning(task))

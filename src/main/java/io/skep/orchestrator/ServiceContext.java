@@ -36,7 +36,7 @@ record ServiceContext(
     ServiceId id,
     Versioned<Service> entry,
     Instant now,
-    Supplier<TaskId> ids,
+    Supplier<TaskId> newTaskIds,
     Limits limits,
     Plan.Builder plan) {
   /** The limit on the slots that one plan adds; the next plan continues from there. */
@@ -56,8 +56,9 @@ record ServiceContext(
   /** Returns a context with the spec from before the canaries, and the same plan builder. */
   ServiceContext withStableSpec() {
     var stable =
-        new Versioned<>(service().stable(), entry.createdIndex(), entry.index(), desiredIndex());
-    return new ServiceContext(view, id, stable, now, ids, limits, plan);
+        new Versioned<>(
+            service().withoutCanaries(), entry.createdIndex(), entry.index(), desiredStateIndex());
+    return new ServiceContext(view, id, stable, now, newTaskIds, limits, plan);
   }
 
   Service service() {
@@ -66,9 +67,9 @@ record ServiceContext(
 
   /** Returns why the service cannot roll back, such as a removed secret or a taken port. */
   Optional<Rejection> rollbackRejection() {
-    return Optional.ofNullable(AutomatedSpecs.fallback(service()))
+    return Optional.ofNullable(AutomatedSpecs.rollbackTarget(service()))
         .<Rejection>flatMap(previous -> ServiceLimits.check(limits, service().spec(), previous))
-        .or(() -> ServiceRules.forFallback(view, id).check(view));
+        .or(() -> ServiceRules.forAutoRollback(view, id).check(view));
   }
 
   /** Returns how many missing slots this plan may add: none if the service exceeds a limit. */
@@ -79,7 +80,7 @@ record ServiceContext(
   }
 
   /** Whether the time is null or has been reached. If not, schedules a new plan for that time. */
-  boolean isDueElseWake(@Nullable Instant time) {
+  boolean isDueElseSchedule(@Nullable Instant time) {
     if (time != null && now.isBefore(time)) {
       plan.wakeAt(time);
       return false;
@@ -88,7 +89,7 @@ record ServiceContext(
   }
 
   /** Returns the index of the last event that changed the desired state of the service. */
-  long desiredIndex() {
+  long desiredStateIndex() {
     return entry.desiredIndex();
   }
 
@@ -156,34 +157,38 @@ record ServiceContext(
   OptionalLong dataMoveStopIndex(SlotTask task) {
     return Stream.concat(
             Moves.moveStopping(view, task.task()).map(Versioned::desiredIndex).stream(),
-            view.shared().homes().pendingReturnIndex(task.task()).stream())
+            view.shared().homes().switchBackIndex(task.task()).stream())
         .mapToLong(Long::longValue)
-        .filter(index -> index > task.entry().createdIndex())
+        .filter(index -> index > task.versioned().createdIndex())
         .findFirst();
   }
 
   /** Leaves a task on its draining node for now, and schedules a new plan at the deadline. */
-  void deferDrain(SlotTask task, DrainWait reason) {
+  void deferDrain(SlotTask task, DrainWaitReason reason) {
     plan.recordDrainWait(task.id(), reason);
     NodeDrain.of(view, task.task().nodeId())
         .flatMap(NodeDrain::finiteDeadline)
         .ifPresent(plan::wakeAt);
   }
 
-  /** Returns the index of the event that forced tasks off the node, else {@link #desiredIndex}. */
-  long vacateCause(NodeId node) {
+  /**
+   * Returns the index of the event that forced tasks off the node, else {@link #desiredStateIndex}.
+   */
+  long vacateCauseIndex(NodeId node) {
     Versioned<Node> state = view.nodes().get(node);
     if (state == null) {
-      return view.removalOf("node", node.value()).orElse(desiredIndex());
+      return view.removalIndex("node", node.value()).orElse(desiredStateIndex());
     }
     boolean byDrain =
         state.value().isDrained() && !state.value().isDown() && !state.value().isLeaving();
     return byDrain ? state.desiredIndex() : state.index();
   }
 
-  void createImmediate(long slot, @Nullable NodeId node, long cause) {
+  void createAndStart(long slot, @Nullable NodeId node, long cause) {
     plan.create(
-        ids.get(), taskCreated(service().stable(), slot, node, targetState(), null, null), cause);
+        newTaskIds.get(),
+        taskCreated(service().withoutCanaries(), slot, node, targetState(), null, null),
+        cause);
   }
 
   /** Creates a task that waits in state READY until it is due. */
@@ -191,15 +196,15 @@ record ServiceContext(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
     UpdateStatus status = service().updateStatus();
     if (replaces != null
-        && service().hasPaused()
+        && service().hasPausedUpdate()
         && status != null
         && status.failedForMissingImage()) {
       createCopy(replaces, node, notBefore, cause); // The current spec's image is missing.
       return;
     }
     plan.create(
-        ids.get(),
-        taskCreated(service().stable(), slot, node, TaskState.READY, notBefore, replaces),
+        newTaskIds.get(),
+        taskCreated(service().withoutCanaries(), slot, node, TaskState.READY, notBefore, replaces),
         cause);
   }
 
@@ -207,7 +212,7 @@ record ServiceContext(
   void createCopy(TaskId replaces, @Nullable NodeId node, Instant notBefore, long cause) {
     Task old = view.task(replaces).orElseThrow().value();
     plan.create(
-        ids.get(),
+        newTaskIds.get(),
         new TaskCreated(
             id,
             old.serviceName(),
@@ -225,7 +230,8 @@ record ServiceContext(
 
   /** Creates a canary. No other task gets the current spec until the canaries are promoted. */
   void createCanary(long slot, long cause) {
-    plan.create(ids.get(), taskCreated(service(), slot, null, targetState(), null, null), cause);
+    plan.create(
+        newTaskIds.get(), taskCreated(service(), slot, null, targetState(), null, null), cause);
   }
 
   private TaskCreated taskCreated(

@@ -10,7 +10,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.limit.Limits;
@@ -38,16 +38,16 @@ import org.jspecify.annotations.Nullable;
 public final class ServicePlanner implements Planner<ServiceId> {
   static final String NAME = "orchestrator";
 
-  private final Supplier<TaskId> ids;
+  private final Supplier<TaskId> newTaskIds;
   private final Limits limits;
 
-  public ServicePlanner(Supplier<TaskId> ids) {
-    this(ids, Limits.DEFAULT);
+  public ServicePlanner(Supplier<TaskId> newTaskIds) {
+    this(newTaskIds, Limits.DEFAULT);
   }
 
   /** Services that exceed {@code limits} get no further slots. */
-  public ServicePlanner(Supplier<TaskId> ids, Limits limits) {
-    this.ids = ids;
+  public ServicePlanner(Supplier<TaskId> newTaskIds, Limits limits) {
+    this.newTaskIds = newTaskIds;
     this.limits = limits;
   }
 
@@ -61,12 +61,13 @@ public final class ServicePlanner implements Planner<ServiceId> {
     Plan.Builder builder = new Plan.Builder();
     Versioned<Service> entry = view.services().get(id);
     if (entry == null) {
-      if (!OneOff.isOneOff(id)) { // the tasks of "skep run" have a service ID without a service
+      if (!OneOffNames.isOneOff(
+          id)) { // the tasks of "skep run" have a service ID without a service
         removeOrphans(view, id, builder);
       }
       return builder.build();
     }
-    planAllSlots(new ServiceContext(view, id, entry, now, ids, limits, builder));
+    planAllSlots(new ServiceContext(view, id, entry, now, newTaskIds, limits, builder));
     return builder.build();
   }
 
@@ -80,9 +81,10 @@ public final class ServicePlanner implements Planner<ServiceId> {
     }
     if (service.service().runsNoTasks() && !service.isJob()) {
       SlotTasks.byNumber(service.view(), service.id()).stream()
-          .flatMap(slot -> slot.desiredTasks().stream())
+          .flatMap(slot -> slot.wantedTasks().stream())
           .forEach(
-              task -> service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredIndex()));
+              task ->
+                  service.plan().setDesired(task, TaskState.SHUTDOWN, service.desiredStateIndex()));
       return () -> null;
     }
     ServiceMode mode = service.service().spec().mode();
@@ -119,7 +121,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
               new PlannedCommand.ToService(
                   service.id(),
                   new SetUpdateStatus(service.service().revision(), completed),
-                  service.desiredIndex()));
+                  service.desiredStateIndex()));
     }
   }
 
@@ -132,7 +134,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     for (TaskId task : view.tasksOf(id)) {
       Versioned<Task> entry = view.tasks().get(task);
       if (entry != null) {
-        long cause = view.removalOf("service", id.value()).orElse(entry.createdIndex());
+        long cause = view.removalIndex("service", id.value()).orElse(entry.createdIndex());
         builder.setDesired(new SlotTask(task, entry), TaskState.REMOVE, cause);
       }
     }

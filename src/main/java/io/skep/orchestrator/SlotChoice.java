@@ -33,7 +33,8 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
     Map<Long, Long> slots = new HashMap<>();
     slotsWithGroupVolumes(view, service).forEach(slot -> slots.put(slot, 0L));
     Map<Long, SlotData> dataBySlot = view.shared().homes().of(service.name());
-    if (!dataBySlot.isEmpty() && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
+    if (!dataBySlot.isEmpty()
+        && !(DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely)) {
       List<String> sources = LocalVolumes.allDataSources(ServiceContext.template(service));
       dataBySlot.forEach(
           (slot, data) -> {
@@ -52,7 +53,7 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
         .flatMap(mount -> volumes.selectedBy(mount).stream())
         .flatMap(id -> volumes.get(id).orElseThrow().keepers().stream())
         .filter(keeper -> keeper.service().equals(service.name()))
-        .flatMap(keeper -> keeper.number().stream());
+        .flatMap(keeper -> keeper.slotNumber().stream());
   }
 
   /**
@@ -71,7 +72,7 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
     Map<Long, Integer> rankOnNode = new HashMap<>();
     Map<NodeId, Integer> countOnNode = new HashMap<>();
     for (SlotTasks slot : order) {
-      List<SlotTask> tasks = slot.desiredTasks();
+      List<SlotTask> tasks = slot.wantedTasks();
       NodeId node = tasks.size() == 1 ? tasks.getFirst().task().nodeId() : null;
       rankOnNode.put(
           number(slot),
@@ -91,8 +92,8 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
 
   /** Such slots are kept, as an update may scale down while its promoted canary tasks serve. */
   private boolean hasPromotedCanary(SlotTasks slot) {
-    return !service.hasSettled()
-        && slot.desiredTasks().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
+    return !service.hasNoOpenUpdate()
+        && slot.wantedTasks().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));
   }
 
   /** Selects free slots to fill: by most recently used data, then stopped ones, then by number. */

@@ -6,9 +6,9 @@ import io.skep.model.spec.TaskState;
 import io.skep.state.Versioned;
 
 /** A task with its ID and log indexes, as the orchestrator sees it in a service's slot. */
-record SlotTask(TaskId id, Versioned<Task> entry) {
+record SlotTask(TaskId id, Versioned<Task> versioned) {
   Task task() {
-    return entry.value();
+    return versioned.value();
   }
 
   /** Whether the task should run, whatever its observed state is. */

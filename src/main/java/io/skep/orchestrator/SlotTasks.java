@@ -16,7 +16,7 @@ import java.util.Map;
 /** The tasks of one slot (a replica's position in a service), oldest first; never empty. */
 record SlotTasks(Slot slot, List<SlotTask> tasks) {
   private static final Comparator<SlotTask> BY_AGE =
-      Comparator.comparingLong(task -> task.entry().createdIndex());
+      Comparator.comparingLong(task -> task.versioned().createdIndex());
 
   static final Comparator<Slot> ORDER =
       Comparator.comparingLong(Slot::number).thenComparing(slot -> String.valueOf(slot.node()));
@@ -65,7 +65,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return sorted;
   }
 
-  List<SlotTask> desiredTasks() {
+  List<SlotTask> wantedTasks() {
     return tasks.stream().filter(SlotTask::isWanted).toList();
   }
 
@@ -78,7 +78,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.stream().anyMatch(task -> task.task().isRunning());
   }
 
-  boolean hasWantedAfter(SlotTask task) {
+  boolean hasNewerWanted(SlotTask task) {
     return tasks.stream().anyMatch(other -> other.isWanted() && BY_AGE.compare(other, task) > 0);
   }
 

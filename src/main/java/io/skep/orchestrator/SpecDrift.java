@@ -7,12 +7,12 @@ import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.ResolutionMode;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
@@ -45,10 +45,10 @@ public final class SpecDrift {
     if (task.revision() == service.revision()) {
       return false;
     }
-    if (task.revision() < RebalanceLabel.revision(service.spec(), task.slot())
-        || view.shared().homes().isOffRestoredHome(task)
-        || !SocketLabels.of(service.spec())
-            .equals(SocketLabels.of(task.serviceLabels(), task.spec()))
+    if (task.revision() < RebalanceLabel.moveRevision(service.spec(), task.slot())
+        || view.shared().homes().mustReturnToData(task)
+        || !DockerSocketLabels.of(service.spec())
+            .equals(DockerSocketLabels.of(task.serviceLabels(), task.spec()))
         || !sameEndpoint(task.endpoint(), service.spec().endpointSpec())
         || !PublishLabels.of(service.spec().labels())
             .hasSameBindings(PublishLabels.of(task.serviceLabels()), ports(task.endpoint()))) {
@@ -77,7 +77,7 @@ public final class SpecDrift {
   private static boolean nodeMeets(
       SwarmView view, @Nullable NodeId id, @Nullable Placement placement) {
     Node node = id == null ? null : view.node(id).map(Versioned::value).orElse(null);
-    return id != null && node != null && Eligibility.meets(id, node, placement);
+    return id != null && node != null && Eligibility.meetsConstraints(id, node, placement);
   }
 
   private static boolean sameEndpoint(@Nullable EndpointSpec a, @Nullable EndpointSpec b) {

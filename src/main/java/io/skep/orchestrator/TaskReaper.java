@@ -62,7 +62,7 @@ public final class TaskReaper implements Planner<ServiceId> {
             ? SlotTasks.byNode(view, id)
             : SlotTasks.byNumber(view, id);
     long historyLength = service == null ? 0 : HistoryLength.of(limits, view, service);
-    if (service != null && Schedule.isRequested(service.spec())) {
+    if (service != null && Schedule.isSetOn(service.spec())) {
       slots = slotsOfRecentRuns(view, id, slots, builder);
     }
     for (SlotTasks slot : slots) {
@@ -126,7 +126,7 @@ public final class TaskReaper implements Planner<ServiceId> {
       TaskState state = task.task().state();
       if (task.task().desired() == TaskState.REMOVE
           && (state.compareTo(TaskState.ASSIGNED) < 0 || state.isTerminal())) {
-        builder.addTaskCommand(task.id(), new RemoveTask(), task.entry().index());
+        builder.addTaskCommand(task.id(), new RemoveTask(), task.versioned().index());
       }
     }
   }
@@ -147,7 +147,8 @@ public final class TaskReaper implements Planner<ServiceId> {
       if (isFinished(task)
           && !isNeededByUpdate(task, service)
           && !containers.hasReusableContainer(task.id())) {
-        builder.addTaskCommand(task.id(), new RemoveTask(), kept.getLast().entry().createdIndex());
+        builder.addTaskCommand(
+            task.id(), new RemoveTask(), kept.getLast().versioned().createdIndex());
         surplus--;
       }
     }

@@ -9,7 +9,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -22,12 +22,12 @@ import java.util.Optional;
  */
 final class TaskWithdrawal {
   private final SwarmView view;
-  private final SickNodes sickNodes;
+  private final BlockedNodes blockedNodes;
   private final Versioned<Node> node;
 
   TaskWithdrawal(SwarmView view, Versioned<Node> node) {
     this.view = view;
-    this.sickNodes = new SickNodes(view);
+    this.blockedNodes = new BlockedNodes(view);
     this.node = node;
   }
 
@@ -37,7 +37,7 @@ final class TaskWithdrawal {
     if (node.value().conditions().isEmpty() || !task.isRunnable() || !isUnstarted(task)) {
       return Optional.empty();
     }
-    return sickNodes
+    return blockedNodes
         .blockingCondition(node.value(), task)
         .or(() -> widespreadCondition(entry))
         .map(
@@ -57,8 +57,9 @@ final class TaskWithdrawal {
    * lands here again would be withdrawn forever.
    */
   private Optional<NodeCondition> widespreadCondition(Versioned<Task> entry) {
-    boolean usesNetworks = SickNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());
-    return SickNodes.preventingStart(node.value(), usesNetworks)
+    boolean usesNetworks =
+        BlockedNodes.usesNetworks(entry.value().spec(), entry.value().endpoint());
+    return BlockedNodes.preventingStart(node.value(), usesNetworks)
         .findFirst()
         .filter(_ -> entry.createdIndex() < node.index() && hasHealthyNode(usesNetworks));
   }
@@ -67,7 +68,7 @@ final class TaskWithdrawal {
     return view.nodes().values().stream()
         .map(Versioned::value)
         .filter(other -> other.isReady() && other.isActive())
-        .anyMatch(other -> SickNodes.preventingStart(other, usesNetworks).findAny().isEmpty());
+        .anyMatch(other -> BlockedNodes.preventingStart(other, usesNetworks).findAny().isEmpty());
   }
 
   /**

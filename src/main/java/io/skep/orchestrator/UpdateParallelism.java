@@ -29,10 +29,10 @@ final class UpdateParallelism {
   UpdateLoad load(List<SlotTasks> slots) {
     long busy = 0;
     long unplaced = 0;
-    long lost = 0;
+    long fewerRunning = 0;
     for (SlotTasks slot : slots) {
       List<SlotTask> created = tasksOfUpdate.apply(slot);
-      lost += (ranBefore(slot, created) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
+      fewerRunning += (ranBefore(slot, created) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
       for (SlotTask task : created) {
         if (timeout.hasTimedOut(task)) {
           continue; // The update no longer waits for this task.
@@ -44,7 +44,7 @@ final class UpdateParallelism {
         }
       }
     }
-    return new UpdateLoad(busy, unplaced, lost, 0);
+    return new UpdateLoad(busy, unplaced, fewerRunning, 0);
   }
 
   /** Whether the slot was running when the update reached it; if not reached, when it began. */
@@ -52,7 +52,7 @@ final class UpdateParallelism {
     if (created.isEmpty()) {
       UpdateStatus status = service.service().updateStatus();
       Instant start = status == null ? null : status.startedAt();
-      return slot.desiredTasks().stream()
+      return slot.wantedTasks().stream()
           .anyMatch(task -> ranAt(task.task(), start == null ? service.now() : start));
     }
     // Skips tasks of earlier start-first updates that never ran, as the old task kept running.
@@ -72,8 +72,8 @@ final class UpdateParallelism {
 
   /** Whether the task is not running yet, or has been for less than the update delay. */
   private boolean isBusy(SlotTask task) {
-    Instant settled = settledAt(task);
-    return settled == null || !service.isDueElseWake(settled.plusNanos(delayNanos));
+    Instant settled = ranOrStoppedAt(task);
+    return settled == null || !service.isDueElseSchedule(settled.plusNanos(delayNanos));
   }
 
   /**
@@ -81,7 +81,7 @@ final class UpdateParallelism {
    * these has happened. A task that was told to stop is not waited for, because on a node that is
    * down its end may be recorded only after a day.
    */
-  static @Nullable Instant settledAt(SlotTask slotTask) {
+  static @Nullable Instant ranOrStoppedAt(SlotTask slotTask) {
     Task task = slotTask.task();
     if (task.runningAt() != null) {
       return task.runningAt();

@@ -23,14 +23,14 @@ final class UpdateTimeout {
 
   /** Returns the task's deadline; empty if it has run or ended, or if there is no timeout. */
   Optional<Instant> deadlineOf(SlotTask task) {
-    return UpdateParallelism.settledAt(task) == null
+    return UpdateParallelism.ranOrStoppedAt(task) == null
         ? timeout.map(task.task().createdAt()::plus)
         : Optional.empty();
   }
 
   /** Whether the task has exceeded its deadline. If not, schedules a new plan for that time. */
   boolean hasTimedOut(SlotTask task) {
-    return deadlineOf(task).filter(service::isDueElseWake).isPresent();
+    return deadlineOf(task).filter(service::isDueElseSchedule).isPresent();
   }
 
   /**
@@ -44,7 +44,7 @@ final class UpdateTimeout {
             : Optional.of(created.getLast().task().createdAt());
     return start
         .flatMap(since -> timeout.map(since::plus))
-        .filter(service::isDueElseWake)
+        .filter(service::isDueElseSchedule)
         .isPresent();
   }
 

@@ -2,14 +2,14 @@ package io.skep.orchestrator;
 
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand;
-import io.skep.entity.service.ServiceCommand.FallBackService;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.model.Rejection;
 import io.skep.model.spec.FailureAction;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateState;
 import io.skep.model.spec.UpdateStatus;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Plans the changes of a rolling update's status: its start, its failure and its completion. */
 record UpdateTransitions(
-    ServiceContext service,
+    ServiceContext context,
     @Nullable UpdateStatus status,
     UpdateConfig config,
     UpdateTimeout timeout) {
@@ -35,8 +35,8 @@ record UpdateTransitions(
 
   void begin() {
     setStatus(
-        new UpdateStatus(UpdateState.UPDATING, service.now(), null, UpdateStatus.IN_PROGRESS),
-        service.desiredIndex());
+        new UpdateStatus(UpdateState.UPDATING, context.now(), null, UpdateStatus.IN_PROGRESS),
+        context.desiredStateIndex());
   }
 
   /** Pauses or rolls back the update, because this task has ended early or timed out. */
@@ -46,18 +46,20 @@ record UpdateTransitions(
             endedEarly
                 ? "failure or early termination of task " + task.id()
                 : timeout.reason(task)),
-        task.entry().index());
+        task.versioned().index());
   }
 
   ServiceCommand failureCommand(String reason) {
-    boolean rollBack = FailureAction.ROLLBACK.is(config.failureAction());
+    boolean isActionRollback = FailureAction.ROLLBACK.is(config.failureAction());
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     boolean wantsRollback =
-        rollBack && !rollingBack && AutomatedSpecs.fallback(service.service()) != null;
-    Optional<Rejection> rejection = wantsRollback ? service.rollbackRejection() : Optional.empty();
+        isActionRollback
+            && !rollingBack
+            && AutomatedSpecs.rollbackTarget(context.service()) != null;
+    Optional<Rejection> rejection = wantsRollback ? context.rollbackRejection() : Optional.empty();
     boolean canRollBack = wantsRollback && rejection.isEmpty();
     String outcome = canRollBack ? "update rolled back" : "update paused";
-    String summary = rollBack && rollingBack ? "rollback paused" : outcome;
+    String summary = isActionRollback && rollingBack ? "rollback paused" : outcome;
     String message =
         summary
             + " due to "
@@ -69,10 +71,10 @@ record UpdateTransitions(
             : canRollBack ? UpdateState.ROLLBACK_STARTED : UpdateState.PAUSED;
     Instant start = status == null ? null : status.startedAt();
     UpdateStatus next = new UpdateStatus(state, start, null, message);
-    long revision = service.service().revision();
+    long revision = context.service().revision();
     return canRollBack
-        ? new FallBackService(
-            revision, next, RollbackLogin.keepsCurrent(service.view(), service.id()))
+        ? new RollBackFailedUpdate(
+            revision, next, RollbackCredentials.keepsCurrent(context.view(), context.id()))
         : new SetUpdateStatus(revision, next);
   }
 
@@ -80,39 +82,39 @@ record UpdateTransitions(
   void complete(List<SlotTask> tasksOfUpdate) {
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     // If the clock was set back, the service's updatedAt is in the future and must delay nothing.
-    Instant began = service.service().updatedAt();
+    Instant began = context.service().updatedAt();
     Instant completeAt =
-        rollingBack && !began.isAfter(service.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
+        rollingBack && !began.isAfter(context.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
     for (SlotTask task : tasksOfUpdate) {
       Instant settledAt =
           timeout.hasTimedOut(task)
               ? timeout.deadlineOf(task).orElse(null)
-              : UpdateParallelism.settledAt(task);
+              : UpdateParallelism.ranOrStoppedAt(task);
       if (settledAt == null) {
         return;
       }
       Instant monitorEnd = settledAt.plusNanos(config.delay()).plus(config.monitorOrDefault());
       completeAt = monitorEnd.isAfter(completeAt) ? monitorEnd : completeAt;
     }
-    if (!service.isDueElseWake(completeAt)) {
+    if (!context.isDueElseSchedule(completeAt)) {
       return;
     }
     setStatus(
         new UpdateStatus(
             rollingBack ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
             status == null ? null : status.startedAt(),
-            service.now(),
+            context.now(),
             rollingBack
                 ? "rollback completed" + CanaryOutcome.rollbackMessageSuffix(status)
                 : "update completed"),
-        service.desiredIndex());
+        context.desiredStateIndex());
   }
 
-  private void setStatus(UpdateStatus next, long cause) {
-    addCommand(new SetUpdateStatus(service.service().revision(), next), cause);
+  private void setStatus(UpdateStatus next, long causeIndex) {
+    addCommand(new SetUpdateStatus(context.service().revision(), next), causeIndex);
   }
 
-  private void addCommand(ServiceCommand command, long cause) {
-    service.plan().add(new PlannedCommand.ToService(service.id(), command, cause));
+  private void addCommand(ServiceCommand command, long causeIndex) {
+    context.plan().add(new PlannedCommand.ToService(context.id(), command, causeIndex));
   }
 }

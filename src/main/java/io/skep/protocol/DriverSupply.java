@@ -19,7 +19,7 @@ public record DriverSupply(List<String> supplied, @Nullable String failure) {
   }
 
   /** Whether the drivers have not answered yet. */
-  public boolean awaited() {
+  public boolean awaitsDrivers() {
     return supplied.isEmpty() && failure == null;
   }
 }

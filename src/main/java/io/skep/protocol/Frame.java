@@ -112,7 +112,7 @@ public sealed interface Frame {
      * Returns the pace at which this many nodes send no more heartbeats than 100 normally do, up to
      * the maximum factor. It is a power of two, because each change costs a message to all nodes.
      */
-    public static Pace of(int nodes) {
+    public static Pace forNodeCount(int nodes) {
       return new Pace(
           Integer.highestOneBit(2 * Math.max(1, Math.ceilDiv(nodes, NODES_PER_STEP)) - 1));
     }

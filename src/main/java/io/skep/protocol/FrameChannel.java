@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Runs a manager-agent session over a blocking {@link MessageChannel}: passes received frames to an
  * actor and writes the actor's frames. {@link FrameStream} does the same over a WebSocket.
  */
-public final class FrameChannel implements FrameStream.Out {
+public final class FrameChannel implements FrameStream.Sender {
   private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
 
   /** How many frames the actor may hold without acknowledging them. */
@@ -142,7 +142,7 @@ public final class FrameChannel implements FrameStream.Out {
   private synchronized boolean hasMore() {
     writing = !sendQueue.isEmpty();
     if (!writing && ended) {
-      channel.finish();
+      channel.endOutput();
     }
     return writing;
   }

@@ -36,7 +36,7 @@ public final class FrameStream {
 
   private FrameStream() {}
 
-  public interface Out {
+  public interface Sender {
     /** Sends a frame; returns false if the session has ended or the queue is full. */
     boolean send(Frame frame);
 
@@ -57,14 +57,14 @@ public final class FrameStream {
     ACK
   }
 
-  public static <M> Flow<Message, Message, NotUsed> of(SessionActor<M> actor) {
+  public static <M> Flow<Message, Message, NotUsed> webSocketFlow(SessionActor<M> actor) {
     return Flow.<Message, Message, NotUsed>fromMaterializer(
             (materializer, attributes) -> connect(actor.start(), actor.wrap(), materializer))
         .mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
   private static <M> Flow<Message, Message, NotUsed> connect(
-      Function<Out, CompletionStage<ActorRef<M>>> actor,
+      Function<Sender, CompletionStage<ActorRef<M>>> actor,
       Function<Event, M> wrap,
       Materializer materializer) {
     var queue =
@@ -75,7 +75,7 @@ public final class FrameStream {
                     OPEN_TIMEOUT.multipliedBy(2),
                     StreamSubscriptionTimeoutTerminationMode.cancel()))
             .run(materializer);
-    Out frames = new QueueOut(queue.first());
+    Sender frames = new QueueOut(queue.first());
     Source<Message, NotUsed> out =
         Source.fromPublisher(queue.second())
             .map(frame -> TextMessage.create(FrameCodec.encode(frame)));
@@ -133,7 +133,7 @@ public final class FrameStream {
     return all.append(chunk);
   }
 
-  private record QueueOut(BoundedSourceQueue<Frame> queue) implements Out {
+  private record QueueOut(BoundedSourceQueue<Frame> queue) implements Sender {
     @Override
     public boolean send(Frame frame) {
       return queue.offer(frame).isEnqueued();

@@ -12,7 +12,7 @@ public interface MessageChannel {
   void write(List<byte[]> messages) throws IOException;
 
   /** Tells the other end that no message follows. Does not block. */
-  void finish();
+  void endOutput();
 
   /** Closes the connection immediately, so that reads and writes fail. */
   void close();

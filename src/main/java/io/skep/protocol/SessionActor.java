@@ -9,5 +9,5 @@ import org.apache.pekko.actor.typed.ActorRef;
  * the sink for outgoing frames; {@code wrap} turns a connection event into its message.
  */
 public record SessionActor<M>(
-    Function<FrameStream.Out, CompletionStage<ActorRef<M>>> start,
+    Function<FrameStream.Sender, CompletionStage<ActorRef<M>>> start,
     Function<FrameStream.Event, M> wrap) {}

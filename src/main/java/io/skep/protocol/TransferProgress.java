@@ -16,7 +16,7 @@ public final class TransferProgress {
   private record Key(NodeId to, String destination) {}
 
   /** The progress of one transfer; the total is 0 while it is unknown. */
-  public record Progress(NodeId from, NodeId to, Cargo cargo, long done, long total) {
+  public record Progress(NodeId from, NodeId to, Cargo cargo, long doneBytes, long totalBytes) {
     private Key key() {
       return new Key(to, cargo.destination());
     }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 public interface Managers {
 
-  String self();
+  String selfId();
 
   /** The members of the group, including this one; empty while a new manager waits to be added. */
   List<Manager> members();
@@ -32,7 +32,7 @@ public interface Managers {
     long reachable =
         all.stream()
             .filter(
-                each -> each.id().equals(self()) || each.reachability() == Reachability.REACHABLE)
+                each -> each.id().equals(selfId()) || each.reachability() == Reachability.REACHABLE)
             .count();
     return reachable > all.size() / 2;
   }
@@ -87,5 +87,5 @@ public interface Managers {
   Leadership.Subscription subscribe(Runnable changed);
 
   /** A member with its Raft host:port, and whether it is the leader as far as this one knows. */
-  record Manager(String id, String address, boolean leads, Reachability reachability) {}
+  record Manager(String id, String address, boolean isLeader, Reachability reachability) {}
 }

@@ -29,7 +29,7 @@ record Claim(
     NodeId node = task.nodeId();
     if (node == null
         || task.state().compareTo(TaskState.ASSIGNED) < 0
-        || (task.state().isTerminal() && !outlivesTask(task))) {
+        || (task.state().isTerminal() && !isHeldAfterEnd(task))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -41,7 +41,7 @@ record Claim(
    * Whether an ended task keeps its claim until it is replaced, so that no other task takes the
    * resources on the node that has its local volumes.
    */
-  static boolean outlivesTask(Task task) {
+  static boolean isHeldAfterEnd(Task task) {
     return task.state().isTerminal()
         && !task.desired().isAfter(TaskState.RUNNING)
         && task.slot() > 0

@@ -1,7 +1,7 @@
 package io.skep.scheduler;
 
 import io.skep.model.spec.node.NodeCondition;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -10,7 +10,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
   private static final int MAX_NODES_IN_MESSAGE = 3;
 
   static ConditionFilter of(TaskGroup group) {
-    return new ConditionFilter(SickNodes.usesNetworks(group.spec(), group.endpoint()));
+    return new ConditionFilter(BlockedNodes.usesNetworks(group.spec(), group.endpoint()));
   }
 
   @Override
@@ -19,7 +19,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return true;
   }
 
@@ -31,7 +31,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
   /** Stricter than {@link #check}, which tolerates a condition that most nodes share. */
   boolean isHealthy(NodeInfo node) {
     return node.node().conditions().isEmpty()
-        || SickNodes.preventingStart(node.node(), usesNetworks).findAny().isEmpty();
+        || BlockedNodes.preventingStart(node.node(), usesNetworks).findAny().isEmpty();
   }
 
   @Override
@@ -49,7 +49,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
     return refused.size() > MAX_NODES_IN_MESSAGE
         ? explain(refused.size()) + ", see skep health"
         : refused.stream()
-            .map(node -> explain(node) + " on " + node.facts().hostname())
+            .map(node -> explain(node) + " on " + node.constraintFacts().hostname())
             .collect(Collectors.joining(", "));
   }
 }

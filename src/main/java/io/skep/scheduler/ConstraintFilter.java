@@ -25,13 +25,13 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !constraints.isEmpty();
   }
 
   @Override
   public boolean check(NodeInfo node) {
-    return matches(node.facts());
+    return matches(node.constraintFacts());
   }
 
   boolean matches(ConstrainedNode facts) {
@@ -46,7 +46,7 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
   @Override
   public String explain(NodeInfo node) {
     return constraints.stream()
-        .filter(constraint -> !constraint.matches(node.facts()))
+        .filter(constraint -> !constraint.matches(node.constraintFacts()))
         .map(each -> each.key() + (each.equal() ? "==" : "!=") + each.value())
         .collect(Collectors.joining(", ", "scheduling constraints not satisfied: ", ""));
   }

@@ -19,9 +19,9 @@ import io.skep.model.spec.TaskStatus;
 import io.skep.state.LocalData;
 import io.skep.state.Moves;
 import io.skep.state.NamedHomes;
-import io.skep.state.RecordUsers;
 import io.skep.state.SwarmView;
 import io.skep.state.VolumeBackups;
+import io.skep.state.VolumeUserQueries;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,13 +53,13 @@ record DataLocality(
   sealed interface Choice {}
 
   /** The task goes to its home. */
-  record Return(NodeInfo node) implements Choice {}
+  record GoToData(NodeInfo node) implements Choice {}
 
   /** The task stays pending, until the given time or, if that is null, until an event. */
   record Wait(NodeId node, String error, @Nullable Instant until) implements Choice {}
 
   /** The task may go to any node, for the given reason. */
-  record Leave(String why) implements Choice {}
+  record LeaveData(String why) implements Choice {}
 
   /** Returns the choice for a task; empty if nothing ties it to a node. */
   Optional<Choice> choose(Task task) {
@@ -74,25 +74,26 @@ record DataLocality(
    * has a copy that the move has made unusable. Empty if no move affects the task.
    */
   private Optional<Choice> duringMoves(Task task, Optional<Choice> baseChoice) {
-    MoveSpec.Host to = Moves.destination(view, task).orElse(null);
+    MoveSpec.Host to = Moves.dataDestination(view, task).orElse(null);
     boolean mayLeaveFreely =
         view.service(task.serviceId())
-            .filter(service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.Freely)
+            .filter(
+                service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.MoveFreely)
             .isPresent();
     if (to != null
         && (Moves.moveStopping(view, task).isPresent()
-            || (!mayLeaveFreely && baseChoice.orElse(null) instanceof Leave))) {
+            || (!mayLeaveFreely && baseChoice.orElse(null) instanceof LeaveData))) {
       return Optional.of(
           new Wait(to.id(), "waiting for its data to move to " + to.hostname(), null));
     }
-    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    FilterPipeline pipeline = FilterPipeline.of(TaskGroup.of(task));
     return Moves.excludedNodes(view, task).stream()
         .map(nodes::get)
         .filter(Objects::nonNull)
         .filter(
             node ->
                 switch (baseChoice.orElse(null)) {
-                  case Return(NodeInfo home) -> home.equals(node);
+                  case GoToData(NodeInfo home) -> home.equals(node);
                   case Wait _ -> false;
                   case null, default -> pipeline.fits(node);
                 })
@@ -101,8 +102,8 @@ record DataLocality(
   }
 
   private Optional<Choice> withoutMoves(Task task) {
-    return ofBackup(task)
-        .or(() -> ofJob(task))
+    return chooseForBackup(task)
+        .or(() -> chooseForJob(task))
         .or(
             () ->
                 homes(task).stream()
@@ -126,14 +127,14 @@ record DataLocality(
    * Sends a backup job to the node with the data. The job waits while the backed-up slot runs
    * without its earlier data, so that an empty database does not become the latest backup.
    */
-  private Optional<Choice> ofBackup(Task task) {
+  private Optional<Choice> chooseForBackup(Task task) {
     Service job = view.service(task.serviceId()).map(it -> it.value()).orElse(null);
     if (job == null || !BackupLabels.isBackup(job.spec())) {
       return Optional.empty();
     }
     LocalData data = new LocalData(view);
     SlotUse user =
-        new VolumeBackups(data).sourceOf(task).map(VolumeBackups.Source::user).orElse(null);
+        new VolumeBackups(data).sourceOf(task).map(VolumeBackups.Source::slotUse).orElse(null);
     if (user == null) {
       return Optional.empty();
     }
@@ -151,33 +152,33 @@ record DataLocality(
    * Ties a job without data of its own to a node on which a service has the job's volume, so that
    * the job does not back up an empty volume of the same name on another node.
    */
-  private Optional<Choice> ofJob(Task task) {
+  private Optional<Choice> chooseForJob(Task task) {
     Service job =
         view.service(task.serviceId())
             .map(it -> it.value())
             .filter(
                 it ->
                     it.spec().runsToCompletion()
-                        && !(DataPolicy.of(it.spec()) instanceof DataPolicy.Freely))
+                        && !(DataPolicy.of(it.spec()) instanceof DataPolicy.MoveFreely))
             .orElse(null);
-    RecordUsers users = new LocalData(view).users();
-    if (job == null || homes(task).stream().anyMatch(users::hasFilesOfJobs)) {
+    VolumeUserQueries users = new LocalData(view).users();
+    if (job == null || homes(task).stream().anyMatch(users::hasJobOnlyFiles)) {
       return Optional.empty();
     }
     return users.homesWithFiles(task.spec()).stream()
         .filter(
             home ->
                 Optional.ofNullable(nodeOf(home))
-                    .flatMap(Pipeline.of(TaskGroup.of(task))::exclusion)
+                    .flatMap(FilterPipeline.of(TaskGroup.of(task))::exclusionBySpec)
                     .isEmpty())
         .findFirst()
         .map(home -> choose(task, job, home, new DataPolicy.Never()));
   }
 
-  private Choice choose(Task task, Service service, Home home, DataPolicy given) {
-    DataPolicy policy = given;
-    if (policy instanceof DataPolicy.Freely) {
-      return new Leave(DataPolicy.LABEL + "=freely");
+  private Choice choose(Task task, Service service, Home home, DataPolicy requestedPolicy) {
+    DataPolicy policy = requestedPolicy;
+    if (policy instanceof DataPolicy.MoveFreely) {
+      return new LeaveData(DataPolicy.LABEL + "=freely");
     }
     if (home.isNamed()) {
       policy = new DataPolicy.Never(); // A label names this home, so never leave it.
@@ -187,15 +188,16 @@ record DataLocality(
       return waitOrLeave(
           service, policy, home, home.isNamed() ? "not joined yet" : "removed from the swarm");
     }
-    Pipeline pipeline = Pipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
+    FilterPipeline pipeline =
+        FilterPipeline.of(TaskGroup.of(task)).and(VolumeFilter.of(volumes, task));
     Optional<String> exclusion =
-        node.node().isDrained() ? Optional.of("drained") : pipeline.exclusion(node);
+        node.node().isDrained() ? Optional.of("drained") : pipeline.exclusionBySpec(node);
     Optional<NodeInfo> previousHome = exclusion.flatMap(_ -> movedFrom(home, node, pipeline));
     if (previousHome.isPresent()) {
       // The spec still requires the node that the data have left, as after a rollback.
       String advice =
           "they have moved from %s; allow %s, or move them back with skep data move"
-              .formatted(previousHome.get().facts().hostname(), home.hostname());
+              .formatted(previousHome.get().constraintFacts().hostname(), home.hostname());
       return new Wait(node.id(), waitPrefix(home, exclusion.get()) + advice, null);
     }
     if (exclusion.isPresent()) {
@@ -203,8 +205,8 @@ record DataLocality(
     }
     if (!(policy instanceof DataPolicy.Never)
         && task.isMadeByUpdate()
-        && RebalanceLabel.revision(service.spec(), task.slot()) == task.revision()) {
-      return new Leave("moved by skep rebalance");
+        && RebalanceLabel.moveRevision(service.spec(), task.slot()) == task.revision()) {
+      return new LeaveData("moved by skep rebalance");
     }
     List<Claim> slotClaims = slotClaims(task, node);
     Optional<String> refusal = refusalIgnoring(slotClaims, pipeline, node);
@@ -234,24 +236,24 @@ record DataLocality(
         task.isMadeByUpdate() && task.desired() == TaskState.READY && !view.startsFirst(service);
     boolean stopping = slotClaims.stream().anyMatch(claim -> !claim.active());
     if (pipeline.fits(node) && (isHeldBack || !stopping)) {
-      return new Return(node);
+      return new GoToData(node);
     }
     String stop = "waiting for the previous task to stop on " + home.hostname();
     return new Wait(node.id(), stopping ? stop : TaskStatus.NEEDS_RESOURCES, null);
   }
 
   /** If the spec excludes the home, returns an allowed node from which the data were moved. */
-  private Optional<NodeInfo> movedFrom(Home home, NodeInfo homeNode, Pipeline pipeline) {
-    return home.movedFrom().isEmpty() || pipeline.exclusion(homeNode).isEmpty()
+  private Optional<NodeInfo> movedFrom(Home home, NodeInfo homeNode, FilterPipeline pipeline) {
+    return home.movedFrom().isEmpty() || pipeline.exclusionBySpec(homeNode).isEmpty()
         ? Optional.empty()
         : nodes.values().stream()
-            .filter(node -> home.movedFrom().contains(node.facts().hostname()))
-            .filter(node -> pipeline.exclusion(node).isEmpty())
+            .filter(node -> home.movedFrom().contains(node.constraintFacts().hostname()))
+            .filter(node -> pipeline.exclusionBySpec(node).isEmpty())
             .findFirst();
   }
 
   /** Returns the volumes that the task would leave behind if it ran on the given node. */
-  List<LeftData> leftBehind(Task task, NodeInfo target, String why) {
+  List<LeftData> volumesLeftBehind(Task task, NodeInfo target, String why) {
     return homes(task).stream()
         .filter(home -> !target.equals(nodeOf(home)))
         .map(
@@ -293,7 +295,7 @@ record DataLocality(
   }
 
   private static Optional<String> refusalIgnoring(
-      List<Claim> claims, Pipeline pipeline, NodeInfo node) {
+      List<Claim> claims, FilterPipeline pipeline, NodeInfo node) {
     claims.forEach(node::remove);
     Optional<String> refusal = pipeline.refusal(node);
     claims.forEach(node::add);
@@ -308,11 +310,11 @@ record DataLocality(
             : DataPolicy.LABEL + "=never";
     return policy instanceof DataPolicy.Never
         ? new Wait(home.node(), waitPrefix(home, why) + rule, null)
-        : new Leave(why);
+        : new LeaveData(why);
   }
 
   private Choice waitWithTimeout(
-      Duration timeout, Task task, Pipeline pipeline, NodeInfo node, Home home, String why) {
+      Duration timeout, Task task, FilterPipeline pipeline, NodeInfo node, Home home, String why) {
     // Read the time from the swarm state, because only that is corrected when the clock jumps.
     Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // Time spent ready but unhealthy does not count, so that a reboot does not cost the data.
@@ -328,7 +330,7 @@ record DataLocality(
             : "no other node can take the task now";
     return now.isBefore(until)
         ? new Wait(node.id(), waitPrefix(home, why) + end, until)
-        : new Leave(why);
+        : new LeaveData(why);
   }
 
   private static String waitPrefix(Home home, String why) {

@@ -10,7 +10,7 @@ record HostPortFilter(List<HostModePort> ports) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !ports.isEmpty();
   }
 

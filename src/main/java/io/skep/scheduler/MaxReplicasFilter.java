@@ -10,7 +10,7 @@ record MaxReplicasFilter(ServiceId service, long limit) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return limit > 0;
   }
 

@@ -25,7 +25,7 @@ public final class MoveTargets {
     this.volumes = new VolumeUses(view);
   }
 
-  public List<NodeId> byLoad() {
+  public List<NodeId> byFewestTasks() {
     return nodes.values().stream()
         .sorted(Comparator.comparingInt(NodeInfo::activeTasks).thenComparing(NodeInfo::id))
         .map(NodeInfo::id)
@@ -51,20 +51,20 @@ public final class MoveTargets {
   }
 
   private Optional<String> refusal(NodeInfo node, MovingSlot slot) {
-    Pipeline pipeline = Pipeline.of(slot.group()); // the scheduler's filters
+    FilterPipeline pipeline = FilterPipeline.of(slot.group()); // the scheduler's filters
     Task task = slot.task();
     if (!ConditionFilter.of(slot.group()).isHealthy(node)) {
       return node.node().conditions().stream().findFirst().map(NodeCondition::summary);
     }
     if (task == null) {
-      return pipeline.exclusion(node);
+      return pipeline.exclusionBySpec(node);
     }
     VolumeFilter clusterVolumes = VolumeFilter.of(volumes, task);
     return pipeline
         .refusal(node)
         .or(
             () ->
-                clusterVolumes.applies() && !clusterVolumes.ignoringOwnSlot().check(node)
+                clusterVolumes.appliesToGroup() && !clusterVolumes.ignoringOwnSlot().check(node)
                     ? Optional.of("a cluster volume is out of its reach")
                     : Optional.empty());
   }
@@ -80,7 +80,8 @@ public final class MoveTargets {
     }
     ResourceDemand demand = ResourceDemand.of(slot.group());
     Claim claim =
-        demand.activeClaim(node.id(), node.generic().choose(demand.reservation().generic()));
+        demand.activeClaim(
+            node.id(), node.genericResources().choose(demand.reservation().generic()));
     node.add(claim);
     return List.of(claim);
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFacts {
   private NodeFacts() {}
 
-  public static ConstrainedNode of(NodeId id, Node node) {
+  public static ConstrainedNode forConstraints(NodeId id, Node node) {
     NodeDescription description = node.description();
     Platform platform = description == null ? null : description.platform();
     EngineDescription engine = description == null ? null : description.engine();

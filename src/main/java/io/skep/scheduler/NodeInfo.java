@@ -7,7 +7,7 @@ import io.skep.model.constraint.ConstrainedNode;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.Resources;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** A node with its free resources. Mutable; belongs to one {@link Scheduler}. */
 final class NodeInfo {
   private final NodeId id;
-  private final Supplier<SickNodes> sickNodes;
+  private final Supplier<BlockedNodes> sickNodes;
   private Node node;
   private boolean available;
-  private ConstrainedNode facts;
+  private ConstrainedNode constraintFacts;
   private GenericPool generic;
   private long nanoCpusFree;
   private long memoryFree;
@@ -28,12 +28,12 @@ final class NodeInfo {
   private final Map<ServiceId, Integer> activeByService = new HashMap<>();
   private final Map<HostModePort, Integer> ports = new HashMap<>();
 
-  NodeInfo(NodeId id, Node node, Supplier<SickNodes> sickNodes) {
+  NodeInfo(NodeId id, Node node, Supplier<BlockedNodes> sickNodes) {
     this.sickNodes = sickNodes;
     this.id = id;
     this.node = node;
     this.available = isAvailable(node);
-    this.facts = NodeFacts.of(id, node);
+    this.constraintFacts = NodeFacts.forConstraints(id, node);
     Resources all = resources(node);
     this.nanoCpusFree = all.nanoCpus();
     this.memoryFree = all.memoryBytes();
@@ -55,7 +55,7 @@ final class NodeInfo {
   void update(Node other) {
     this.node = other;
     this.available = isAvailable(other);
-    this.facts = NodeFacts.of(id, other);
+    this.constraintFacts = NodeFacts.forConstraints(id, other);
   }
 
   NodeId id() {
@@ -79,11 +79,11 @@ final class NodeInfo {
     return sickNodes.get().blockingCondition(node, usesNetworks);
   }
 
-  ConstrainedNode facts() {
-    return facts;
+  ConstrainedNode constraintFacts() {
+    return constraintFacts;
   }
 
-  GenericPool generic() {
+  GenericPool genericResources() {
     return generic;
   }
 
@@ -100,7 +100,7 @@ final class NodeInfo {
   }
 
   /** Returns the task count for ranking; -1 on the preferred node, so that it ranks as emptiest. */
-  int load(@Nullable NodeId preferred) {
+  int taskCountForRank(@Nullable NodeId preferred) {
     return id.equals(preferred) ? -1 : activeTasks;
   }
 
@@ -112,7 +112,7 @@ final class NodeInfo {
    * Returns the service's task count for spreading; 0 on a drained node, so that the leaving tasks
    * do not keep their replacements out of the same zone.
    */
-  int stayingTasksOf(ServiceId service) {
+  int spreadCountOf(ServiceId service) {
     return node.isDrained() ? 0 : activeTasksOf(service);
   }
 

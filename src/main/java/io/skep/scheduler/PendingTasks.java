@@ -27,7 +27,10 @@ final class PendingTasks {
   private final Map<Long, TaskId> untried = new TreeMap<>();
   private long nextPosition;
 
-  /** Tasks that {@link #hold} has put aside, by the service whose changes trigger their retry. */
+  /**
+   * Tasks that {@link #retryEachRound} has put aside, by the service whose changes trigger their
+   * retry.
+   */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
@@ -52,12 +55,12 @@ final class PendingTasks {
     return all.containsKey(id);
   }
 
-  Versioned<Task> entry(TaskId id) {
+  Versioned<Task> versioned(TaskId id) {
     return Objects.requireNonNull(all.get(id), "a pending task");
   }
 
   Task task(TaskId id) {
-    return entry(id).value();
+    return versioned(id).value();
   }
 
   /** Skips the task in later rounds until capacity may have been freed. */
@@ -77,13 +80,13 @@ final class PendingTasks {
   }
 
   /** Defers the task to the next round; a change of its service or a sibling task starts one. */
-  void hold(TaskId id) {
+  void retryEachRound(TaskId id) {
     markTried(id);
-    watch(id, task(id).serviceId());
+    retryOnChangeOf(id, task(id).serviceId());
   }
 
   /** Requests a round for a held task when the given service or one of its tasks changes. */
-  void watch(TaskId id, ServiceId service) {
+  void retryOnChangeOf(TaskId id, ServiceId service) {
     held.computeIfAbsent(service, key -> new HashSet<>()).add(id);
   }
 
@@ -116,7 +119,7 @@ final class PendingTasks {
   }
 
   /** Returns the tasks for a new round, the oldest first. */
-  List<TaskId> takeDue() {
+  List<TaskId> takeTasksToTry() {
     List.copyOf(held.keySet()).forEach(this::serviceChanged);
     List<TaskId> due = List.copyOf(mayHaveCapacity ? all.keySet() : untried.values());
     mayHaveCapacity = false;
@@ -125,7 +128,7 @@ final class PendingTasks {
   }
 
   /** Adjusts to a jump of the wall clock; {@code moved} has the tasks with their adjusted times. */
-  void shift(Duration step, Map<TaskId, Versioned<Task>> moved) {
+  void onClockJump(Duration step, Map<TaskId, Versioned<Task>> moved) {
     all.replaceAll(moved::getOrDefault);
     deadlines.replaceAll((_, time) -> time.plus(step));
   }

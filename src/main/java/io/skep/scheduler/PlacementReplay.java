@@ -58,7 +58,7 @@ public final class PlacementReplay {
   /** Returns a view old enough to have all recent failures, even of tasks removed since. */
   private SwarmView startingView(History history) {
     Instant time = assigned.recorded().meta().time();
-    return history.before(schedulingRound.seen(), time.minus(RecentFailures.WINDOW));
+    return history.before(schedulingRound.seen(), time.minus(RecentFailures.FAILURE_WINDOW));
   }
 
   private Optional<List<Verdict>> replay(History history) {
@@ -70,12 +70,12 @@ public final class PlacementReplay {
       LoggedEvent next = log.next();
       if (next.index() <= schedulingRound.seen()) { // the scheduler knew this event
         view = view.apply(next);
-        scheduler.follow(view, List.of(next));
+        scheduler.applyEvents(view, List.of(next));
       } else if (!collectEarlier(next, earlier)) {
         break;
       }
     }
-    earlier.values().forEach(other -> assume(scheduler, other));
+    earlier.values().forEach(other -> applyAssignment(scheduler, other));
     Instant now = Optional.ofNullable(event.status().timestamp()).orElse(Instant.EPOCH);
     TaskId id = new TaskId(assigned.id());
     Optional<Task> pending = view.task(id).map(Versioned::value);
@@ -99,7 +99,7 @@ public final class PlacementReplay {
     return otherRound.seen() <= schedulingRound.seen();
   }
 
-  private static void assume(Scheduler scheduler, LoggedEvent logged) {
+  private static void applyAssignment(Scheduler scheduler, LoggedEvent logged) {
     if (logged.recorded().event() instanceof TaskAssigned other) {
       scheduler.assume(new TaskId(logged.id()), other.nodeId(), other.resources());
     }

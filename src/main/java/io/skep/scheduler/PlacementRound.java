@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * #finish} then spreads the groups over the remaining capacity.
  *
  * <p>The view is the swarm's state. A {@link Claim} is what a task occupies on a node, and a {@link
- * Pipeline} is the chain of filters that a node must pass.
+ * FilterPipeline} is the chain of filters that a node must pass.
  */
 final class PlacementRound {
   private final PendingTasks pending;
@@ -42,7 +42,7 @@ final class PlacementRound {
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<TaskId> preassigned = new ArrayList<>();
   private final Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
-  private final Map<TaskId, String> reasonsForLeavingData = new HashMap<>();
+  private final Map<TaskId, String> leaveReasons = new HashMap<>();
 
   /** Claims that hold a place under max-replicas-per-node for tasks that wait for that node. */
   private final List<Claim> placeholders = new ArrayList<>();
@@ -59,23 +59,26 @@ final class PlacementRound {
 
   void classify(TaskId id) {
     Task task = pending.task(id);
-    Optional<String> awaited = startOrder.awaitedBy(task);
-    if (awaited.isPresent()) {
-      pending.hold(id);
-      locality.view().serviceNamed(awaited.get()).ifPresent(service -> pending.watch(id, service));
-      wait(id, StartOrder.waitingMessage(awaited.get()));
+    Optional<String> awaitedService = startOrder.awaitedService(task);
+    if (awaitedService.isPresent()) {
+      pending.retryEachRound(id);
+      locality
+          .view()
+          .serviceNamed(awaitedService.get())
+          .ifPresent(service -> pending.retryOnChangeOf(id, service));
+      wait(id, StartOrder.waitingMessage(awaitedService.get()));
     } else if (needsOldTaskToStop(task)) {
-      pending.hold(id);
+      pending.retryEachRound(id);
       wait(id, TaskStatus.NEEDS_RESOURCES);
     } else if (task.nodeId() != null) {
       if (Moves.excludedNodes(locality.view(), task).contains(task.nodeId())) {
-        pending.hold(id);
+        pending.retryEachRound(id);
         wait(id, DataLocality.WAITING_FOR_MOVE);
       } else {
         preassigned.add(id);
       }
-    } else if (predecessors.awaitsRestOfPlan(pending.entry(id))) {
-      pending.hold(id);
+    } else if (predecessors.awaitsRelatedCommands(pending.versioned(id))) {
+      pending.retryEachRound(id);
     } else {
       switch (locality.choose(task).orElse(null)) {
         case null ->
@@ -83,11 +86,11 @@ final class PlacementRound {
                 .ifPresentOrElse(
                     node -> reserve(id, ResourceDemand.of(TaskGroup.of(task)), node),
                     () -> addToGroup(id));
-        case DataLocality.Return(NodeInfo node) ->
+        case DataLocality.GoToData(NodeInfo node) ->
             reserve(id, ResourceDemand.of(TaskGroup.of(task)), node);
         case DataLocality.Wait wait -> waitForData(id, wait);
-        case DataLocality.Leave(String why) -> {
-          reasonsForLeavingData.put(id, why);
+        case DataLocality.LeaveData(String why) -> {
+          leaveReasons.put(id, why);
           addToGroup(id);
         }
       }
@@ -100,8 +103,10 @@ final class PlacementRound {
     return predecessors
         .containerNode(task, node -> failures.penalty(node, group.key(), locality.now()) > 0)
         .map(nodes::get)
-        .filter(node -> !volumeFilter(task).applies() && ConditionFilter.of(group).isHealthy(node))
-        .filter(node -> Pipeline.of(group).fits(node));
+        .filter(
+            node ->
+                !volumeFilter(task).appliesToGroup() && ConditionFilter.of(group).isHealthy(node))
+        .filter(node -> FilterPipeline.of(group).fits(node));
   }
 
   /** Whether a start-first update's task can get its cluster volumes only if the old task stops. */
@@ -110,7 +115,7 @@ final class PlacementRound {
       return false;
     }
     VolumeFilter volumes = volumeFilter(task);
-    if (!volumes.applies()
+    if (!volumes.appliesToGroup()
         || locality
             .view()
             .service(task.serviceId())
@@ -118,12 +123,12 @@ final class PlacementRound {
             .isEmpty()) {
       return false;
     }
-    Pipeline pipeline = Pipeline.of(TaskGroup.of(task));
+    FilterPipeline pipeline = FilterPipeline.of(TaskGroup.of(task));
     List<NodeInfo> allowed =
         nodes.values().stream()
             .filter(node -> task.nodeId() == null || node.id().equals(task.nodeId()))
             .filter(node -> node.node().isReady() && node.node().isActive())
-            .filter(node -> pipeline.exclusion(node).isEmpty())
+            .filter(node -> pipeline.exclusionBySpec(node).isEmpty())
             .toList();
     return allowed.stream().noneMatch(pipeline.and(volumes)::fits)
         && allowed.stream()
@@ -137,7 +142,7 @@ final class PlacementRound {
   Placements finish() {
     placeholders.forEach(
         placeholder -> Objects.requireNonNull(nodes.get(placeholder.node())).add(placeholder));
-    Map<TaskGroup.Key, Pipeline> pipelines = new HashMap<>();
+    Map<TaskGroup.Key, FilterPipeline> pipelines = new HashMap<>();
     preassigned.forEach(id -> confirmPreassigned(id, pipelines));
     groups.values().forEach(this::placeGroup);
     placeholders.forEach(
@@ -150,7 +155,7 @@ final class PlacementRound {
   }
 
   private void waitForData(TaskId id, DataLocality.Wait wait) {
-    pending.hold(id);
+    pending.retryEachRound(id);
     wait(id, wait.error());
     Optional.ofNullable(wait.until()).ifPresent(until -> pending.retryAt(id, until));
     Task task = pending.task(id);
@@ -167,11 +172,12 @@ final class PlacementRound {
     }
   }
 
-  private void confirmPreassigned(TaskId id, Map<TaskGroup.Key, Pipeline> pipelines) {
+  private void confirmPreassigned(TaskId id, Map<TaskGroup.Key, FilterPipeline> pipelines) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
-    Pipeline otherFilters = pipelines.computeIfAbsent(group.key(), key -> Pipeline.of(group));
-    Pipeline pipeline = otherFilters.and(volumeFilter(task));
+    FilterPipeline otherFilters =
+        pipelines.computeIfAbsent(group.key(), key -> FilterPipeline.of(group));
+    FilterPipeline pipeline = otherFilters.and(volumeFilter(task));
     NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
     if (node == null) {
       pending.markTried(id);
@@ -186,7 +192,7 @@ final class PlacementRound {
   }
 
   private void placeGroup(List<TaskId> ids) {
-    if (volumeFilter(pending.task(ids.getFirst())).applies()) {
+    if (volumeFilter(pending.task(ids.getFirst())).appliesToGroup()) {
       ids.stream()
           .sorted(Comparator.comparingLong(id -> pending.task(id).slot()))
           .forEach(this::placeWithVolumes);
@@ -204,7 +210,7 @@ final class PlacementRound {
     Instant now = locality.now();
     TaskGroup group = TaskGroup.of(pending.task(ids.getFirst()));
     ResourceDemand resourceDemand = ResourceDemand.of(group);
-    Pipeline pipeline = Pipeline.of(group);
+    FilterPipeline pipeline = FilterPipeline.of(group);
     TaskGroup.Key key = group.key();
     int next = 0;
     for (List<NodeInfo> candidates : healthyFirst(group)) {
@@ -221,7 +227,7 @@ final class PlacementRound {
         if (next == ids.size()) {
           return;
         }
-        tree.placed(pipeline.fits(node));
+        tree.putBack(pipeline.fits(node));
       }
     }
     String why = pipeline.explain(nodes.values());
@@ -232,7 +238,7 @@ final class PlacementRound {
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
-        pending.hold(id); // A placeholder may be dropped, or the data policy may change.
+        pending.retryEachRound(id); // A placeholder may be dropped, or the data policy may change.
       }
     }
   }
@@ -250,8 +256,8 @@ final class PlacementRound {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
     VolumeFilter volumes = volumeFilter(task);
-    Pipeline otherFilters = Pipeline.of(group);
-    Pipeline pipeline = otherFilters.and(volumes);
+    FilterPipeline otherFilters = FilterPipeline.of(group);
+    FilterPipeline pipeline = otherFilters.and(volumes);
     NodeId rejectingNode =
         Optional.ofNullable(task.replaces())
             .flatMap(locality.view()::task)
@@ -300,10 +306,10 @@ final class PlacementRound {
 
   private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {
     Task task = pending.task(id);
-    String why = reasonsForLeavingData.getOrDefault(id, "its other volumes are elsewhere");
+    String why = leaveReasons.getOrDefault(id, "its other volumes are elsewhere");
     Claim claim =
         resourceDemand.activeClaim(
-            node.id(), node.generic().choose(resourceDemand.reservation().generic()));
+            node.id(), node.genericResources().choose(resourceDemand.reservation().generic()));
     List<TaskVolume> volumes = volumeFilter(task).choose(node).volumes();
     locality.volumes().add(id, task, node.id(), volumes);
     locality.claims().put(id, claim);
@@ -316,7 +322,7 @@ final class PlacementRound {
             node.id(),
             claim.generic(),
             task.nodeId() != null,
-            locality.leftBehind(task, node, why),
+            locality.volumesLeftBehind(task, node, why),
             volumes));
   }
 

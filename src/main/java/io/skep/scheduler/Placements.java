@@ -33,7 +33,7 @@ public record Placements(List<Placed> placed, List<Waiting> waiting) {
       boolean preassigned,
       List<LeftData> leftBehind,
       List<TaskVolume> volumes) {
-    public TaskCommand command(TaskStatus status, @Nullable SchedulingRound round) {
+    public TaskCommand assignCommand(TaskStatus status, @Nullable SchedulingRound round) {
       return new TaskCommand.AssignTask(node, status, resources, round, null, leftBehind, volumes);
     }
   }

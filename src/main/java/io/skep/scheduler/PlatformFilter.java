@@ -19,7 +19,7 @@ record PlatformFilter(List<Platform> platforms) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !platforms.isEmpty();
   }
 

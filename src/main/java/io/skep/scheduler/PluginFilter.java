@@ -45,7 +45,7 @@ record PluginFilter(List<String> volumeDrivers, @Nullable String logDriver) impl
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !volumeDrivers.isEmpty() || logDriver != null;
   }
 

@@ -10,7 +10,7 @@ record ReadyFilter() implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return true;
   }
 

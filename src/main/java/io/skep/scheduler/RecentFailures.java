@@ -16,7 +16,7 @@ final class RecentFailures {
   /** A node is avoided only after this many failures. */
   static final int MIN_FAILURES = 5;
 
-  static final Duration WINDOW = Duration.ofMinutes(5);
+  static final Duration FAILURE_WINDOW = Duration.ofMinutes(5);
 
   private record Key(NodeId node, TaskGroup.Key group) {}
 
@@ -31,7 +31,7 @@ final class RecentFailures {
   }
 
   private static boolean isOld(Instant time, Instant now) {
-    return time.isBefore(now.minus(WINDOW));
+    return time.isBefore(now.minus(FAILURE_WINDOW));
   }
 
   /** Returns the number of failures, or 0 if there are fewer than {@link #MIN_FAILURES}. */
@@ -51,7 +51,7 @@ final class RecentFailures {
     times.keySet().removeIf(key -> key.node().equals(node));
   }
 
-  void shift(Duration clockJump) {
+  void shiftTimes(Duration clockJump) {
     times.replaceAll(
         (_, all) -> new ArrayDeque<>(all.stream().map(time -> time.plus(clockJump)).toList()));
   }

@@ -21,11 +21,11 @@ record ResourceDemand(ServiceId service, Reservation reservation, List<HostModeP
     return new ResourceDemand(service, Reservation.of(spec), HostModePort.of(endpoint));
   }
 
-  Claim activeClaim(NodeId node, @Nullable List<GenericResource> generic) {
-    return claim(node, generic, true);
+  Claim activeClaim(NodeId node, @Nullable List<GenericResource> genericResources) {
+    return claim(node, genericResources, true);
   }
 
-  Claim claim(NodeId node, @Nullable List<GenericResource> generic, boolean active) {
-    return new Claim(node, service, reservation, generic, ports, active);
+  Claim claim(NodeId node, @Nullable List<GenericResource> genericResources, boolean active) {
+    return new Claim(node, service, reservation, genericResources, ports, active);
   }
 }

@@ -8,7 +8,7 @@ record ResourceFilter(Reservation reservation) implements Filter {
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !reservation.isEmpty();
   }
 
@@ -16,7 +16,7 @@ record ResourceFilter(Reservation reservation) implements Filter {
   public boolean check(NodeInfo node) {
     return node.nanoCpusFree() >= reservation.nanoCpus()
         && node.memoryFree() >= reservation.memoryBytes()
-        && node.generic().has(reservation.generic());
+        && node.genericResources().has(reservation.generic());
   }
 
   @Override

@@ -7,8 +7,8 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.node.GenericResource;
+import io.skep.state.BlockedNodes;
 import io.skep.state.LoggedEvent;
-import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Duration;
@@ -43,15 +43,15 @@ public final class Scheduler {
   private final SlotIndex slots = new SlotIndex();
 
   /** Ended tasks that still hold their resources, and whose failure is already counted. */
-  private final Set<TaskId> ended = new HashSet<>();
+  private final Set<TaskId> endedWithClaim = new HashSet<>();
 
   private Instant leaderSince;
   private SwarmView currentView;
-  private SickNodes sickNodes; // Nodes with a problem, such as a full disk.
+  private BlockedNodes blockedNodes; // Nodes with a problem, such as a full disk.
 
   private Scheduler(SwarmView view, Instant leaderSince) {
     this.currentView = view;
-    this.sickNodes = new SickNodes(view);
+    this.blockedNodes = new BlockedNodes(view);
     this.leaderSince = leaderSince;
   }
 
@@ -71,15 +71,15 @@ public final class Scheduler {
               scheduler.setClaim(entry.getKey(), Claim.of(task).orElse(null));
               scheduler.setPending(entry.getKey(), entry.getValue());
               scheduler.recordFailure(task);
-              if (Claim.outlivesTask(task)) {
-                scheduler.ended.add(entry.getKey());
+              if (Claim.isHeldAfterEnd(task)) {
+                scheduler.endedWithClaim.add(entry.getKey());
               }
             });
     return scheduler;
   }
 
   /** Updates the model with these events, given the view that results from them. */
-  public void follow(SwarmView view, List<LoggedEvent> events) {
+  public void applyEvents(SwarmView view, List<LoggedEvent> events) {
     setView(view);
     for (LoggedEvent event : events) {
       switch (event.kind()) {
@@ -106,8 +106,8 @@ public final class Scheduler {
     currentView = view;
     if (!clockJump.isZero()) {
       leaderSince = leaderSince.equals(Instant.MIN) ? leaderSince : leaderSince.plus(clockJump);
-      failures.shift(clockJump);
-      pending.shift(clockJump, view.tasks());
+      failures.shiftTimes(clockJump);
+      pending.onClockJump(clockJump, view.tasks());
     }
   }
 
@@ -117,12 +117,12 @@ public final class Scheduler {
     Task task = entry == null ? null : entry.value();
     setView(view);
     Claim previous = claims.get(id);
-    boolean hadEnded = ended.remove(id);
+    boolean hadEnded = endedWithClaim.remove(id);
     if (task != null) {
       pending.serviceChanged(task.serviceId());
       slots.add(id, task);
-      if (Claim.outlivesTask(task)) {
-        ended.add(id);
+      if (Claim.isHeldAfterEnd(task)) {
+        endedWithClaim.add(id);
       }
     }
     setClaim(id, task == null ? null : Claim.of(task).orElse(null));
@@ -135,7 +135,7 @@ public final class Scheduler {
   private void refresh(SwarmView view, NodeId id) {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeInfo info = nodes.get(id);
-    sickNodes = new SickNodes(view);
+    blockedNodes = new BlockedNodes(view);
     pending.capacityChanged();
     if (node == null) {
       nodes.remove(id);
@@ -155,7 +155,7 @@ public final class Scheduler {
   }
 
   private NodeInfo newInfo(NodeId id, Node node) {
-    return new NodeInfo(id, node, () -> sickNodes);
+    return new NodeInfo(id, node, () -> blockedNodes);
   }
 
   /** Counts a task's end against its node if the node may have caused it, as Swarm does. */
@@ -206,11 +206,11 @@ public final class Scheduler {
   }
 
   /** Returns when the first wait for a node times out, so that {@link #place} must run again. */
-  public Optional<Instant> wakeAt() {
+  public Optional<Instant> nextDeadline() {
     return pending.firstDeadline(task -> true);
   }
 
-  public Optional<Instant> wakeAt(ServiceId service) {
+  public Optional<Instant> nextDeadline(ServiceId service) {
     return pending.firstDeadline(task -> task.serviceId().equals(service));
   }
 
@@ -221,7 +221,7 @@ public final class Scheduler {
    */
   public Placements place(Instant now) {
     PlacementRound round = new PlacementRound(pending, failures, slots, locality(now));
-    pending.takeDue().forEach(round::classify);
+    pending.takeTasksToTry().forEach(round::classify);
     return round.finish();
   }
 
@@ -234,7 +234,7 @@ public final class Scheduler {
     return Comparator.<NodeInfo, Boolean>comparing(node -> !conditions.isHealthy(node))
         .thenComparingInt(node -> failures.penalty(node.id(), group.key(), now))
         .thenComparingInt(node -> node.activeTasksOf(group.service()))
-        .thenComparingInt(node -> node.load(preferred))
+        .thenComparingInt(node -> node.taskCountForRank(preferred))
         .thenComparing(NodeInfo::id);
   }
 
@@ -257,26 +257,26 @@ public final class Scheduler {
             verdicts(TaskGroup.of(task), preferred, now),
             VolumeFilter.of(locality.volumes(), task));
     return switch (locality.choose(task).orElse(null)) {
-      case DataLocality.Return home -> Verdicts.boundTo(home.node().id(), "volume", verdicts);
-      case DataLocality.Wait wait -> Verdicts.boundTo(wait.node(), "volume", verdicts);
-      case DataLocality.Leave leave -> verdicts;
+      case DataLocality.GoToData home -> Verdicts.restrictTo(home.node().id(), "volume", verdicts);
+      case DataLocality.Wait wait -> Verdicts.restrictTo(wait.node(), "volume", verdicts);
+      case DataLocality.LeaveData leave -> verdicts;
       case null ->
           new PlacementRound(pending, failures, slots, locality)
               .containerNode(task)
-              .map(node -> Verdicts.boundTo(node.id(), "container", verdicts))
+              .map(node -> Verdicts.restrictTo(node.id(), "container", verdicts))
               .orElse(verdicts);
     };
   }
 
   private List<Verdict> withVolumes(List<Verdict> verdicts, VolumeFilter filter) {
-    if (!filter.applies()) {
+    if (!filter.appliesToGroup()) {
       return verdicts;
     }
     Function<Verdict, NodeInfo> node = each -> Objects.requireNonNull(nodes.get(each.node()));
     return verdicts.stream()
         .map(
             each ->
-                each.and(
+                each.withCheck(
                     new Verdict.Check(filter.name(), filter.choose(node.apply(each)).refusal())))
         .sorted(
             Comparator.comparing((Verdict each) -> !each.fits())

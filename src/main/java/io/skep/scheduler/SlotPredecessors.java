@@ -8,7 +8,7 @@ import io.skep.model.TaskId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.TaskState;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.SlotContainers;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 final class SlotPredecessors {
   private final SwarmView view;
   private final SlotIndex slots;
-  private final SickNodes sickNodes;
+  private final BlockedNodes sickNodes;
   private final Map<ServiceId, Long> filledSlotCounts = new HashMap<>();
 
   SlotPredecessors(SwarmView view, SlotIndex slots) {
     this.view = view;
     this.slots = slots;
-    this.sickNodes = new SickNodes(view);
+    this.sickNodes = new BlockedNodes(view);
   }
 
   /**
@@ -39,7 +39,7 @@ final class SlotPredecessors {
    * stored one by one, and two kinds affect placement: the stop of the task's predecessor, and the
    * tasks of other slots, which must be able to return to their local volumes.
    */
-  boolean awaitsRestOfPlan(Versioned<Task> entry) {
+  boolean awaitsRelatedCommands(Versioned<Task> entry) {
     Task task = entry.value();
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
     if (service != null && isScalingToZero(service)) {
@@ -50,11 +50,11 @@ final class SlotPredecessors {
     }
     TaskId replaced = task.replaces();
     if (replaced != null) {
-      return view.task(replaced).filter(old -> Claim.outlivesTask(old.value())).isPresent();
+      return view.task(replaced).filter(old -> Claim.isHeldAfterEnd(old.value())).isPresent();
     }
     if (task.isMadeByUpdate()) {
       return !view.startsFirst(service)
-          && !service.hasPaused()
+          && !service.hasPausedUpdate()
           && slots.tasksInSlotOf(view, task).stream()
               .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
@@ -106,7 +106,8 @@ final class SlotPredecessors {
     return task.isMadeByUpdate()
         && view.service(task.serviceId())
             .filter(
-                it -> RebalanceLabel.revision(it.value().spec(), task.slot()) == task.revision())
+                it ->
+                    RebalanceLabel.moveRevision(it.value().spec(), task.slot()) == task.revision())
             .isPresent();
   }
 
@@ -115,7 +116,7 @@ final class SlotPredecessors {
    * they do not take the resources of a slot with data while both are being removed.
    */
   private boolean isScalingToZero(Service service) {
-    return service.stable().spec().replicas().orElse(1L) == 0
+    return service.withoutCanaries().spec().replicas().orElse(1L) == 0
         && !view.shared().homes().of(service.name()).isEmpty();
   }
 

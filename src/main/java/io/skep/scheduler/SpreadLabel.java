@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A node or engine label, such as {@code node.labels.zone}, over whose values tasks are spread. */
-record SpreadLabel(String descriptor, boolean ofEngine, String key) {
+record SpreadLabel(String descriptor, boolean isEngineLabel, String key) {
   private static final String NODE_LABEL = "node.labels.";
   private static final String ENGINE_LABEL = "engine.labels.";
 
@@ -39,7 +39,8 @@ record SpreadLabel(String descriptor, boolean ofEngine, String key) {
 
   /** Returns the value of the label; empty if the node has none. */
   String value(NodeInfo node) {
-    Map<String, String> labels = ofEngine ? node.facts().engineLabels() : node.facts().labels();
+    Map<String, String> labels =
+        isEngineLabel ? node.constraintFacts().engineLabels() : node.constraintFacts().labels();
     return labels.getOrDefault(key, "");
   }
 }

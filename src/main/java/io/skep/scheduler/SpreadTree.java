@@ -86,11 +86,11 @@ final class SpreadTree {
     }
 
     /** Updates the branches on the path of the last {@link #take}, which still head their heaps. */
-    private void placed(Candidate candidate, boolean hasCapacity) {
+    private void putBack(Candidate candidate, boolean hasCapacity) {
       tasks++;
       Branch best = available.poll();
       if (best != null) {
-        best.placed(candidate, hasCapacity);
+        best.putBack(candidate, hasCapacity);
         if (!best.isFull()) {
           available.add(best);
         }
@@ -120,7 +120,7 @@ final class SpreadTree {
   static SpreadTree of(
       Collection<NodeInfo> all,
       TaskGroup group,
-      Pipeline pipeline,
+      FilterPipeline filters,
       ToIntFunction<NodeInfo> penalty,
       @Nullable NodeId preferred) {
     SpreadTree tree = new SpreadTree();
@@ -128,12 +128,16 @@ final class SpreadTree {
     ServiceId service = group.service();
     int position = 0;
     for (NodeInfo node : all) {
-      int serviceTasks = node.stayingTasksOf(service);
+      int serviceTasks = node.spreadCountOf(service);
       Branch leaf = tree.leafFor(node, labels, serviceTasks);
-      if (pipeline.fits(node)) {
+      if (filters.fits(node)) {
         leaf.candidates.add(
             new Candidate(
-                node, penalty.applyAsInt(node), position, serviceTasks, node.load(preferred)));
+                node,
+                penalty.applyAsInt(node),
+                position,
+                serviceTasks,
+                node.taskCountForRank(preferred)));
       }
       position++;
     }
@@ -158,11 +162,11 @@ final class SpreadTree {
   }
 
   /** Puts the last taken node back after it got its task, if it can run another. */
-  void placed(boolean hasCapacity) {
+  void putBack(boolean hasCapacity) {
     Candidate candidate = taken;
     if (candidate != null) {
       taken = null;
-      root.placed(candidate.addTask(), hasCapacity);
+      root.putBack(candidate.addTask(), hasCapacity);
     }
   }
 }

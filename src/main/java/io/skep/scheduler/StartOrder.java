@@ -26,7 +26,7 @@ final class StartOrder {
   }
 
   /** Returns the name of a service that has to run before the task may start. */
-  Optional<String> awaitedBy(Task task) {
+  Optional<String> awaitedService(Task task) {
     return awaited.computeIfAbsent(task.serviceId(), this::firstAwaited);
   }
 
@@ -36,11 +36,11 @@ final class StartOrder {
   }
 
   private Optional<String> firstAwaited(ServiceId id) {
-    return view.service(id).map(service -> StartAfter.of(service.value().spec())).stream()
+    return view.service(id).map(service -> StartAfter.serviceNames(service.value().spec())).stream()
         .flatMap(List::stream)
         .filter(name -> view.serviceNamed(name).filter(this::isUp).isEmpty())
         .findFirst()
-        .filter(_ -> view.allows(Feature.START_AFTER)) // not until the swarm is upgraded
+        .filter(_ -> view.supports(Feature.START_AFTER)) // not until the swarm is upgraded
         .filter(_ -> tasks(id).stream().noneMatch(task -> task.state().isAfter(TaskState.PENDING)));
   }
 

@@ -51,7 +51,7 @@ public record Verdict(
     return checks.stream().filter(check -> !check.passes()).findFirst();
   }
 
-  Verdict and(Check check) {
+  Verdict withCheck(Check check) {
     List<Check> all = Stream.concat(checks.stream(), Stream.of(check)).toList();
     return new Verdict(node, hostname, all, branches, recentFailures, tasksOfService, tasks);
   }

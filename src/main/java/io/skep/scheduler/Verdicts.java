@@ -19,23 +19,24 @@ final class Verdicts {
   private final TaskGroup group;
   private final RecentFailures failures;
   private final Instant now;
-  private final Pipeline pipeline;
+  private final FilterPipeline filters;
   private final List<SpreadLabel> preferences;
 
   /** The number of tasks of the service in each branch, by the label values that lead to it. */
-  private final Map<List<String>, Integer> tasks = new HashMap<>();
+  private final Map<List<String>, Integer> tasksByBranch = new HashMap<>();
 
   Verdicts(Collection<NodeInfo> nodes, TaskGroup group, RecentFailures failures, Instant now) {
     this.nodes = nodes;
     this.group = group;
     this.failures = failures;
     this.now = now;
-    this.pipeline = Pipeline.of(group);
+    this.filters = FilterPipeline.of(group);
     this.preferences = SpreadLabel.of(group.spec().placement());
     for (NodeInfo node : nodes) {
       List<String> path = path(node);
       for (int depth = 1; depth <= path.size(); depth++) {
-        tasks.merge(path.subList(0, depth), node.stayingTasksOf(group.service()), Integer::sum);
+        tasksByBranch.merge(
+            path.subList(0, depth), node.spreadCountOf(group.service()), Integer::sum);
       }
     }
   }
@@ -73,8 +74,8 @@ final class Verdicts {
   private Verdict verdict(NodeInfo node) {
     return new Verdict(
         node.id(),
-        node.facts().hostname(),
-        pipeline.checks(node),
+        node.constraintFacts().hostname(),
+        filters.checks(node),
         branches(node),
         failures.penalty(node.id(), group.key(), now),
         node.activeTasksOf(group.service()),
@@ -89,23 +90,23 @@ final class Verdicts {
           new Branch(
               preferences.get(depth).descriptor(),
               path.get(depth),
-              tasks.getOrDefault(path.subList(0, depth + 1), 0)));
+              tasksByBranch.getOrDefault(path.subList(0, depth + 1), 0)));
     }
     return branches;
   }
 
   /** Adds a check that only the node with the task's volume or container passes; ranks it first. */
-  static List<Verdict> boundTo(NodeId home, String resource, List<Verdict> verdicts) {
+  static List<Verdict> restrictTo(NodeId requiredNode, String resource, List<Verdict> verdicts) {
     return verdicts.stream()
         .map(
             each ->
-                each.and(
+                each.withCheck(
                     new Verdict.Check(
                         "data",
-                        each.node().equals(home)
+                        each.node().equals(requiredNode)
                             ? null
                             : "its " + resource + " is on another node")))
-        .sorted(Comparator.comparing(each -> !each.node().equals(home)))
+        .sorted(Comparator.comparing(each -> !each.node().equals(requiredNode)))
         .toList();
   }
 }

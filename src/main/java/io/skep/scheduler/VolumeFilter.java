@@ -57,7 +57,7 @@ record VolumeFilter(
   }
 
   @Override
-  public boolean applies() {
+  public boolean appliesToGroup() {
     return !mounts.isEmpty();
   }
 
@@ -191,12 +191,12 @@ record VolumeFilter(
 
   private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeInfo node) {
     AccessMode mode = volume.mode();
-    if (!mode.attachesToOneNode() && mode.allows(mount.writes(), true)) {
+    if (!mode.attachesToOneNode() && mode.allowsTogether(mount.writes(), true)) {
       return Optional.empty();
     }
     String why = null;
     for (VolumeUses.Use use : uses.of(id)) {
-      boolean clashes = !mode.allows(mount.writes(), use.writes());
+      boolean clashes = !mode.allowsTogether(mount.writes(), use.writes());
       boolean elsewhere =
           mode.attachesToOneNode() && !use.node().equals(node.id()) && !willYield(use, node);
       if ((clashes || elsewhere) && !ignored.test(use)) {
@@ -217,16 +217,16 @@ record VolumeFilter(
 
   /** Whether the task of this use will be stopped, so that the volume can go to the node. */
   private boolean willYield(VolumeUses.Use use, NodeInfo to) {
-    return VolumeMoves.mustLeave(uses.view(), use.task(), task, use.node())
-        || (VolumeMoves.mayFollow(uses.view(), use.task(), task, use.node(), to.id())
-            && Pipeline.of(VolumeMoves.replacement(uses.view(), use.task()).orElseThrow())
+    return VolumeYielding.mustLeave(uses.view(), use.task(), task, use.node())
+        || (VolumeYielding.mayFollow(uses.view(), use.task(), task, use.node(), to.id())
+            && FilterPipeline.of(VolumeYielding.replacement(uses.view(), use.task()).orElseThrow())
                 .fits(to));
   }
 
   private String hostname(NodeId node) {
     return uses.view()
         .node(node)
-        .map(each -> NodeFacts.of(node, each.value()).hostname())
+        .map(each -> NodeFacts.forConstraints(node, each.value()).hostname())
         .orElse(node.value());
   }
 }

@@ -34,7 +34,7 @@ final class VolumeGroupCandidates {
     if (mount.group().isEmpty()) {
       return all;
     }
-    Keeper self = volumes.keeper(view, task, mount.target()).orElse(null);
+    Keeper self = volumes.slotKey(view, task, mount.target()).orElse(null);
     Set<String> targets =
         ClusterMount.of(task.spec()).stream().map(ClusterMount::target).collect(Collectors.toSet());
     List<VolumeId> remaining = all.stream().filter(id -> !taken.contains(id)).toList();
@@ -82,7 +82,7 @@ final class VolumeGroupCandidates {
   /** Whether the task would block a slot that may return to the volume. */
   private static boolean isReserved(SwarmView view, Volume volume, Task task, ClusterMount mount) {
     // true: assume that the returning slot writes
-    return !volume.mode().allows(mount.writes(), true)
+    return !volume.mode().allowsTogether(mount.writes(), true)
         && volume.keepers().stream().anyMatch(keeper -> mayReturn(view, keeper, volume, task));
   }
 
@@ -95,10 +95,10 @@ final class VolumeGroupCandidates {
     if (!id.equals(task.serviceId())) {
       return true;
     }
-    if (keeper.number().isEmpty()) {
+    if (keeper.slotNumber().isEmpty()) {
       return view.node(new NodeId(keeper.slot())).isPresent();
     }
-    long slot = keeper.number().orElseThrow();
+    long slot = keeper.slotNumber().orElseThrow();
     return slot <= service.spec().replicas().orElse(0L)
         || view.tasksOf(id).stream()
             .map(each -> view.task(each).orElseThrow().value())

@@ -32,7 +32,8 @@ public final class VolumeSharers {
             .flatMap(mount -> volumes.named(mount.source()).flatMap(volumes::get).stream())
             .filter(
                 // Whether two readers can share it.
-                volume -> volume.mode().attachesToOneNode() && volume.mode().allows(false, false))
+                volume ->
+                    volume.mode().attachesToOneNode() && volume.mode().allowsTogether(false, false))
             .map(Volume::name)
             .collect(Collectors.toSet());
     if (shared.isEmpty()) {
@@ -53,7 +54,7 @@ public final class VolumeSharers {
         .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
         .filter(spec -> ClusterMount.of(spec).stream().anyMatch(it -> shared.contains(it.source())))
         .map(spec -> ConstraintFilter.of(spec.placement()))
-        .filter(Filter::applies)
+        .filter(Filter::appliesToGroup)
         .toList();
   }
 
@@ -85,14 +86,14 @@ public final class VolumeSharers {
     TaskSpec template = spec.taskTemplate();
     if (template == null
         || !volume.mode().attachesToOneNode()
-        || !volume.mode().allows(false, false)) {
+        || !volume.mode().allowsTogether(false, false)) {
       return Optional.empty();
     }
     return volumes.usersOf(id).stream()
         .map(task -> view.task(task).orElseThrow().value())
         .filter(task -> task.isRunnable() && !task.serviceName().equals(spec.name()))
         .flatMap(task -> volume.attachmentOn(Objects.requireNonNull(task.nodeId())).stream())
-        .filter(attachment -> !VolumeMoves.meetsConstraints(view, template, attachment.node()))
+        .filter(attachment -> !VolumeYielding.meetsConstraints(view, template, attachment.node()))
         .map(attachment -> attachment.host().hostname())
         .findFirst();
   }

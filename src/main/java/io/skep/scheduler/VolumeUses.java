@@ -82,7 +82,7 @@ final class VolumeUses {
                 .map(id -> view.task(id).orElseThrow().value())
                 .filter(next -> next.isRunnable() && next.state() == TaskState.PENDING)
                 .filter(next -> next.slot() == task.slot() && task.slot() > 0)
-                .anyMatch(next -> !next.lacksNode()));
+                .anyMatch(next -> !next.failedToSchedule()));
   }
 
   Set<VolumeId> on(NodeId node) {

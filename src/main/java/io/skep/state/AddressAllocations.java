@@ -66,7 +66,7 @@ public record AddressAllocations(
    */
   public Optional<NetworkAllocation> allocate(
       NetworkSpec spec, @Nullable Versioned<Cluster> cluster, List<HostRoute> routes) {
-    if (spec.predefined() || !spec.spansSwarm()) {
+    if (spec.predefined() || !spec.usesOverlayDriver()) {
       return Optional.empty();
     }
     List<IpamPool> pools =
@@ -131,7 +131,7 @@ public record AddressAllocations(
 
   /** Derives the subnets and VXLAN ID of a new network whose event does not contain them. */
   AddressAllocations with(NetworkId id, NetworkSpec spec, @Nullable Versioned<Cluster> cluster) {
-    if (spec.predefined() || !spec.spansSwarm()) {
+    if (spec.predefined() || !spec.usesOverlayDriver()) {
       return this;
     }
     List<IpamPool> requested = requestedPools(spec);

@@ -37,7 +37,7 @@ public record CanaryProgress(
   /** Returns the progress of a service; empty unless the service awaits a promotion. */
   public static Optional<CanaryProgress> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
-    CanaryPhase phase = service == null ? null : service.waitingCanaries().orElse(null);
+    CanaryPhase phase = service == null ? null : service.unpromotedCanaries().orElse(null);
     if (service == null || phase == null) {
       return Optional.empty();
     }
@@ -53,7 +53,8 @@ public record CanaryProgress(
             .thenComparingLong(each -> each.entry().createdIndex()));
     long replicas =
         Math.min(
-            service.spec().replicas().orElse(1L), service.stable().spec().replicas().orElse(1L));
+            service.spec().replicas().orElse(1L),
+            service.withoutCanaries().spec().replicas().orElse(1L));
     return CanaryPolicy.of(service.spec())
         .map(
             policy -> new CanaryProgress(phase, policy, Math.min(policy.count(), replicas), tasks));

@@ -47,7 +47,7 @@ public final class ClockShift {
   static SwarmView forEvent(SwarmView view, LoggedEvent logged) {
     Long offset = logged.recorded().meta().clockOffset();
     long targetOffset = Objects.requireNonNullElse(offset, 0L);
-    if (targetOffset == view.clockOffset() || !hasClock(logged)) {
+    if (targetOffset == view.clockOffset() || !hasLeaderTime(logged)) {
       return view;
     }
     return switch (logged.kind()) {
@@ -58,7 +58,7 @@ public final class ClockShift {
   }
 
   /** Whether a leader's clock dated the event: not for Raft terms, or if its content was erased. */
-  public static boolean hasClock(LoggedEvent logged) {
+  public static boolean hasLeaderTime(LoggedEvent logged) {
     return logged.kind() != EntityKind.TERM && !(logged.recorded().event() instanceof EmptiedEvent);
   }
 

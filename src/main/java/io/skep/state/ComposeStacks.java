@@ -3,7 +3,7 @@ package io.skep.state;
 import io.skep.entity.deployment.ContainerStep;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.socket.HostContainer;
@@ -63,7 +63,7 @@ public record ComposeStacks(SwarmView view) {
    * up to date.
    */
   public Optional<Map<String, String>> labels(Task task) {
-    Map<String, String> serviceLabels = ReadableViews.labels(view, task);
+    Map<String, String> serviceLabels = ReadableViews.serviceLabels(view, task);
     return ComposeService.key(task.serviceName(), serviceLabels, task.spec())
         .map(
             key ->
@@ -96,10 +96,10 @@ public record ComposeStacks(SwarmView view) {
 
   /** Returns Compose's name for a task's container; empty for a one-off task or outside a stack. */
   public Optional<String> containerName(Task task) {
-    return OneOff.isOneOff(task.serviceId())
+    return OneOffNames.isOneOff(task.serviceId())
         ? Optional.empty()
         : ComposeService.containerName(
-            task.serviceName(), ReadableViews.labels(view, task), task.spec(), task.slot());
+            task.serviceName(), ReadableViews.serviceLabels(view, task), task.spec(), task.slot());
   }
 
   /** Returns the tasks, including ended ones, whose container has this name in Compose. */
@@ -132,7 +132,7 @@ public record ComposeStacks(SwarmView view) {
    * they had to stop. So a container also counts as replaced if it is older than the service that
    * was deployed from its Compose file.
    */
-  public Optional<String> successorOf(HostContainer old) {
+  public Optional<String> replacingService(HostContainer old) {
     if (!old.isFromComposeUp()) {
       return Optional.empty();
     }

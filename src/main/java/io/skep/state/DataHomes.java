@@ -9,7 +9,7 @@ import io.skep.model.DataHost;
 import io.skep.model.Feature;
 import io.skep.model.LeftData;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
@@ -64,7 +64,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /** Whether a rollback has restored the slot's home to a node other than the task's. */
-  public boolean isOffRestoredHome(Task task) {
+  public boolean mustReturnToData(Task task) {
     return task.nodeId() != null
         && of(task).homes().stream()
             .limit(1)
@@ -75,7 +75,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * Returns the index of the event that switched the task's slot back to an older copy of its data,
    * until a task has run with that copy. Only then are the move's index and a {@code writer} equal.
    */
-  public Optional<Long> pendingReturnIndex(Task task) {
+  public Optional<Long> switchBackIndex(Task task) {
     SlotData data = of(task);
     return Optional.ofNullable(data.move())
         .map(SlotData.Move::index)
@@ -101,7 +101,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
                       .updateAllSlots(before, logged, slot -> slot)
                       .orElse(homes)
                       .evictRemovedServices(after));
-          case ServiceEvent.ServiceRolledBack back ->
+          case ServiceEvent.ServiceRolledBack rollback ->
               homes.updateAllSlots(after, logged, slot -> slot.rolledBack(logged.index()));
           case ServiceEvent.ServiceUpdated updated
               // A NOTE changes only credentials or declared replicas.
@@ -160,7 +160,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   private DataHomes with(Task task, SlotData data) {
-    return with(OneOff.ownerName(task.serviceName()), task.slot(), data);
+    return with(OneOffNames.originName(task.serviceName()), task.slot(), data);
   }
 
   private DataHomes with(String name, long slot, SlotData data) {
@@ -205,15 +205,15 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     // A task that starts after its service was removed serves nobody, so it changes no home.
     boolean isRunning =
         status.state() == TaskState.RUNNING
-            && (view.service(OneOff.owner(task.serviceId())).isPresent()
-                || !view.allows(Feature.VOLUME_RECORDS));
+            && (view.service(OneOffNames.originService(task.serviceId())).isPresent()
+                || !view.supports(Feature.VOLUME_RECORDS));
     if (!hasStarted(status)) {
       return Optional.empty();
     }
     boolean keepsVolumes =
         container != null
             && container.keptVolumes() != null
-            && view.allows(Feature.ANONYMOUS_VOLUMES);
+            && view.supports(Feature.ANONYMOUS_VOLUMES);
     List<String> sources = sources(task, keepsVolumes);
     NodeId id = task.nodeId();
     if (sources.isEmpty()
@@ -227,7 +227,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     of(task).homes().forEach(home -> homes.put(home.source(), home));
     for (String source : sources) {
       SlotData.Home old = homes.get(source);
-      if (source.equals(AnonymousVolumes.SOURCE)
+      if (source.equals(AnonymousVolumes.PLACEHOLDER)
           ? !keepsVolumes
           : remote != null && remote.contains(source)) {
         homes.remove(source);
@@ -250,7 +250,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     return Stream.concat(
             Stream.concat(
                 LocalVolumes.writable(task.spec()).stream(),
-                Stream.of(AnonymousVolumes.SOURCE).filter(_ -> keepsVolumes)),
+                Stream.of(AnonymousVolumes.PLACEHOLDER).filter(_ -> keepsVolumes)),
             of(task).homesOf(LocalVolumes.allDataSources(task.spec())).stream()
                 .map(SlotData.Home::source))
         .distinct()
@@ -259,15 +259,15 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
 
   /** Tasks of global services cannot set a home, as they never change nodes. */
   private static boolean canSetHome(SwarmView view, Task task) {
-    if (OneOff.isOneOff(task.serviceId())
+    if (OneOffNames.isOneOff(task.serviceId())
         && view.shared()
             .homes()
-            .of(OneOff.ownerName(task.serviceName()))
+            .of(OneOffNames.originName(task.serviceName()))
             .containsKey(task.slot())) {
       return false; // A one-off task (skep run) can only give a slot its first home.
     }
     return task.slot() > 0
-        || view.service(OneOff.owner(task.serviceId()))
+        || view.service(OneOffNames.originService(task.serviceId()))
             .map(service -> service.value().spec().mode())
             .map(ServiceMode::replicatedJob)
             .isPresent();
@@ -297,8 +297,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         Optional.ofNullable(node.description()).map(NodeDescription::platform);
     TaskContext context =
         new TaskContext(
-            OneOff.owner(task.serviceId()).value(),
-            OneOff.ownerName(task.serviceName()),
+            OneOffNames.originService(task.serviceId()).value(),
+            OneOffNames.originName(task.serviceName()),
             task.serviceLabels(),
             id.value(),
             Moves.host(id, node).hostname(),
@@ -308,7 +308,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
             "",
             task.slot() == 0 ? id.value() : Long.toString(task.slot()));
     try {
-      return Template.expand(source, context.dot());
+      return Template.expand(source, context.templateData());
     } catch (TemplateException e) {
       return source; // The task will be rejected, and applying an event must not fail.
     }
@@ -334,7 +334,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     SlotData.Home newHome =
         new SlotData.Home(
             user.source(),
-            user.source().equals(AnonymousVolumes.SOURCE) ? user.source() : volume,
+            user.source().equals(AnonymousVolumes.PLACEHOLDER) ? user.source() : volume,
             host.id(),
             host.hostname(),
             host.address(),

@@ -50,7 +50,7 @@ public record Deployments(
     return Optional.ofNullable(all.get(id)).map(Versioned::value);
   }
 
-  public Optional<DeploymentId> underWay(String stack) {
+  public Optional<DeploymentId> inProgress(String stack) {
     return underWay.keySet().stream()
         .filter(id -> get(id).orElseThrow().spec().stack().equals(stack))
         .findFirst();
@@ -119,12 +119,12 @@ public record Deployments(
   }
 
   /** Drops the ended deployments last changed up to this log index, as their events are pruned. */
-  Deployments withoutEndedUpTo(long horizonIndex) {
+  Deployments withoutEndedUpTo(long prunedIndex) {
     return without(
         all.entrySet().stream()
             .filter(
                 each ->
-                    each.getValue().index() <= horizonIndex && !underWay.containsKey(each.getKey()))
+                    each.getValue().index() <= prunedIndex && !underWay.containsKey(each.getKey()))
             .map(Map.Entry::getKey)
             .toList());
   }
@@ -137,9 +137,9 @@ public record Deployments(
     PMap<String, Applied> changes = cause == null ? null : deployments.underWay.get(cause.id());
     ServiceId service = new ServiceId(logged.id());
     if (cause == null || changes == null) {
-      return logged.recorded().event() instanceof ServiceRolledBack back
+      return logged.recorded().event() instanceof ServiceRolledBack rollback
           ? deployments
-              .withRollback(service, String.valueOf(back.status().message()))
+              .withRollback(service, String.valueOf(rollback.status().message()))
               .storeIn(view, logged)
           : view;
     }

@@ -121,7 +121,7 @@ public final class DerivedStates {
         HashTreePMap.from(derived.removals()),
         view.shared()
             .withAddresses(addresses)
-            .withHomes(volumeLocations(view, derived))
+            .withHomes(homes(view, derived))
             .withLocalVolumes(volumeRecords(view, derived)));
   }
 
@@ -129,7 +129,7 @@ public final class DerivedStates {
   private static VolumeRecords volumeRecords(SwarmView view, DerivedState derived) {
     List<VolumeRecord> recorded = derived.volumes();
     if (recorded == null) {
-      return view.shared().localVolumes().withMissingFrom(volumeLocations(view, derived));
+      return view.shared().localVolumes().withMissingFrom(homes(view, derived));
     }
     VolumeRecords records = VolumeRecords.NONE;
     for (VolumeRecord record : recorded) {
@@ -139,7 +139,7 @@ public final class DerivedStates {
   }
 
   /** Returns the stored homes; if none were stored, those that the view has computed. */
-  private static DataHomes volumeLocations(SwarmView view, DerivedState derived) {
+  private static DataHomes homes(SwarmView view, DerivedState derived) {
     List<DerivedState.Homes> recorded = derived.homes();
     if (recorded == null) {
       return view.shared().homes();

@@ -27,7 +27,7 @@ public final class DestroyedKeys {
    * (payload removed) and archived events count too, because a manager may have been down when an
    * object was removed, and history retention may have emptied or archived the removal since.
    */
-  public static Stream<String> ownersAfter(LoggedEvent logged) {
+  public static Stream<String> removedObjects(LoggedEvent logged) {
     Stream<String> eventEntity = Stream.of(logged.persistenceId());
     return switch (logged.recorded().event()) {
       case SecretEvent.SecretRemoved _,

@@ -59,7 +59,7 @@ public record DowngradeCheck(long checkedIndex, Optional<Obstacle> blockedBy) {
 
   /** Returns the oldest release that can read the log of a swarm with this format. */
   public Release oldestRelease(int format) {
-    return Release.oldestWith(
-        blockedBy.isPresent() ? Math.max(format, Release.SECOND.format()) : format);
+    return Release.oldestWithFormat(
+        blockedBy.isPresent() ? Math.max(format, Release.V0_2.format()) : format);
   }
 }

@@ -74,7 +74,7 @@ public final class Endpoints {
       return all;
     }
     for (NetworkAttachment each : networks(spec)) {
-      NetworkId id = idOf(each.target(), shared);
+      NetworkId id = findNetworkId(each.target(), shared);
       if (id != null && !all.contains(id)) {
         all.add(id);
       }
@@ -94,7 +94,7 @@ public final class Endpoints {
         taskAttachments == null || taskAttachments.isEmpty()
             ? networks(service)
             : taskAttachments) {
-      NetworkId id = idOf(each.target(), shared);
+      NetworkId id = findNetworkId(each.target(), shared);
       if (id != null && !all.contains(id)) {
         all.add(id);
       }
@@ -103,7 +103,7 @@ public final class Endpoints {
   }
 
   /** Returns the network with this id or name; null if there is none. */
-  public static @Nullable NetworkId idOf(@Nullable String target, SharedObjects shared) {
+  public static @Nullable NetworkId findNetworkId(@Nullable String target, SharedObjects shared) {
     if (target == null || target.isEmpty()) {
       return null;
     }

@@ -4,7 +4,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.Default;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.Program;
@@ -43,12 +43,12 @@ public record ExpectedVolumes(LocalData data) {
             .shared()
             .localVolumes()
             .namesByService()
-            .getOrDefault(OneOff.ownerName(task.serviceName()), HashTreePSet.empty())
+            .getOrDefault(OneOffNames.originName(task.serviceName()), HashTreePSet.empty())
             .stream();
     Map<String, ExpectedVolume> all = new TreeMap<>();
     ExpectedVolume.Sharing sharing =
         sharing(
-            data.service(OneOff.ownerName(task.serviceName())).map(Service::spec).stream()
+            data.service(OneOffNames.originName(task.serviceName())).map(Service::spec).stream()
                 .toList());
     data.view().node(node).stream()
         .flatMap(
@@ -74,11 +74,12 @@ public record ExpectedVolumes(LocalData data) {
   /** A task of a removed service still needs its volume, or it could fill an empty one. */
   private ExpectedVolume protectForRemovedService(ExpectedVolume volume, Task task) {
     ContainerSpec container = task.spec().containerSpec();
-    return container == null || data.view().service(OneOff.owner(task.serviceId())).isPresent()
+    return container == null
+            || data.view().service(OneOffNames.originService(task.serviceId())).isPresent()
         ? volume
         : volume.withOnlyService(
             new ExpectedVolume.Service(
-                OneOff.ownerName(task.serviceName()), Program.of(container)));
+                OneOffNames.originName(task.serviceName()), Program.of(container)));
   }
 
   /** Returns a node's recorded volumes, those that moves claim, and the unrecorded ones. */
@@ -114,7 +115,7 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   private ExpectedVolume of(VolumeRecord record, NodeId node) {
-    List<ServiceSpec> neededBy = specs(data.usersInNeed(record));
+    List<ServiceSpec> neededBy = specs(data.usersNeedingData(record));
     boolean claimed = isClaimed(node, record.name());
     boolean neverMoves = // Never: the slot always waits for its node.
         neededBy.stream()
@@ -138,7 +139,7 @@ public record ExpectedVolumes(LocalData data) {
   public Optional<ExpectedVolume> forOtherNode(VolumeRecord record) {
     List<ExpectedVolume.Service> services =
         specs(
-                data.usersInNeed(record).stream()
+                data.usersNeedingData(record).stream()
                     .filter(user -> user.slot() != SlotUse.GLOBAL)
                     .toList())
             .stream()
@@ -186,7 +187,7 @@ public record ExpectedVolumes(LocalData data) {
   }
 
   private boolean isClaimed(NodeId node, String volume) {
-    return data.view().shared().moves().claimingMove(node, volume).isPresent();
+    return data.view().shared().moves().pendingMoveOf(node, volume).isPresent();
   }
 
   /**
@@ -197,11 +198,11 @@ public record ExpectedVolumes(LocalData data) {
   private boolean isSpared(VolumeRecord record, SlotUse user) {
     Service service = data.service(user.service()).orElse(null);
     if (service == null
-        || DataPolicy.of(service.spec()) instanceof DataPolicy.Freely
-        || !data.view().has(Default.SPARED_VOLUMES)) {
+        || DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely
+        || !data.view().hasAdopted(Default.SPARED_VOLUMES)) {
       return false;
     }
-    if (data.isCurrent(record, user)) {
+    if (data.isCurrentCopy(record, user)) {
       return data.needsData(user) || LocalData.mounts(service.previousSpec(), user);
     }
     return user.loss() == SlotUse.Loss.ACCEPTED
@@ -222,7 +223,7 @@ public record ExpectedVolumes(LocalData data) {
     if (users.stream().anyMatch(DataPolicy::allowsSharing)) {
       return ExpectedVolume.Sharing.OPEN;
     }
-    if (!data.view().has(Default.ONE_WRITER)) {
+    if (!data.view().hasAdopted(Default.ONE_WRITER)) {
       return ExpectedVolume.Sharing.WATCHED;
     }
     return users.stream()

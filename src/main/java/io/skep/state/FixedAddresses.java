@@ -37,7 +37,7 @@ public final class FixedAddresses {
   private static Stream<Subnet> subnets(SharedObjects shared, NetworkId id) {
     return Optional.ofNullable(shared.networks().get(id)).stream()
         .map(network -> network.value().spec())
-        .filter(NetworkSpec::spansSwarm)
+        .filter(NetworkSpec::usesOverlayDriver)
         .flatMap(spec -> Stream.ofNullable(spec.pools()))
         .flatMap(List::stream)
         .flatMap(pool -> Subnet.of(pool).stream());
@@ -45,7 +45,7 @@ public final class FixedAddresses {
 
   public static List<AllocatedAddress> of(SharedObjects shared, ServiceSpec spec) {
     return Endpoints.networks(spec).stream()
-        .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), shared)))
+        .flatMap(each -> Stream.ofNullable(Endpoints.findNetworkId(each.target(), shared)))
         .flatMap(network -> inNetwork(shared, spec.taskTemplate(), network).stream())
         .toList();
   }

@@ -21,7 +21,7 @@ public record Horizon(long index, Instant time, long events, boolean isAhead, lo
   /** The history is complete from the first event. */
   public static final Horizon NONE = new Horizon(0, Instant.EPOCH, 0, false, 0);
 
-  Horizon withAhead(boolean next) {
+  Horizon withIncomplete(boolean next) {
     return next == isAhead ? this : new Horizon(index, time, events, next, archived);
   }
 

@@ -32,7 +32,7 @@ public final class LiveView {
   public enum CompletionThread {
     POOL,
     /** On the feeding thread, which saves a thread switch. Callbacks must not block. */
-    FEEDER
+    VIEW_UPDATER
   }
 
   private record Waiter(
@@ -120,7 +120,7 @@ public final class LiveView {
       due = removeDueWaiters(next.index());
     }
     for (Waiter waiter : due) {
-      if (waiter.completionThread() == CompletionThread.FEEDER) {
+      if (waiter.completionThread() == CompletionThread.VIEW_UPDATER) {
         waiter.promise().complete(next);
       } else {
         var _ = waiter.promise().completeAsync(() -> next);

@@ -41,12 +41,12 @@ public record LocalData(SwarmView view) {
   /** The service ID of a user that was reconstructed from a home, which has only the name. */
   public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
 
-  public RecordUsers users() {
-    return new RecordUsers(this);
+  public VolumeUserQueries users() {
+    return new VolumeUserQueries(this);
   }
 
-  public KeptVolumes keptVolumes() {
-    return new KeptVolumes(this);
+  public RetainedVolumes retainedVolumes() {
+    return new RetainedVolumes(this);
   }
 
   public List<VolumeRecord> all() {
@@ -54,11 +54,11 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the records of the current and the old copies of a service. */
-  public List<VolumeRecord> of(String service) {
+  public List<VolumeRecord> recordsOf(String service) {
     return view.shared().localVolumes().of(service);
   }
 
-  public List<VolumeRecord> named(String name) {
+  public List<VolumeRecord> recordsNamed(String name) {
     return view.shared().localVolumes().named(name).values().stream()
         .sorted(Comparator.comparing(record -> record.host().id()))
         .toList();
@@ -154,24 +154,24 @@ public record LocalData(SwarmView view) {
   }
 
   /** Returns the home for whose node the scheduler keeps a task pending. */
-  public Optional<SlotData.Home> awaitedHome(Task task) {
+  public Optional<SlotData.Home> awaitedDataNode(Task task) {
     return view.shared().homes().of(task).homesOf(LocalVolumes.allDataSources(task.spec())).stream()
         .findFirst()
         .filter(
             home ->
-                task.lacksNode()
+                task.failedToSchedule()
                     && String.valueOf(task.status().err())
                         .startsWith("waiting for " + home.hostname() + " ("));
   }
 
   /** Whether the volume is this user's current copy. */
-  public boolean isCurrent(VolumeRecord record, SlotUse user) {
+  public boolean isCurrentCopy(VolumeRecord record, SlotUse user) {
     return record.original().isEmpty() // not a backup that a move has renamed
         && (user.slot() == SlotUse.GLOBAL
             || home(user)
                 .filter(
                     home ->
-                        user.source().equals(AnonymousVolumes.SOURCE)
+                        user.source().equals(AnonymousVolumes.PLACEHOLDER)
                             || home.volume().equals(record.name()))
                 .filter(
                     home -> !home.isNamed() && currentNode(home).equals(currentNode(record.host())))
@@ -179,29 +179,29 @@ public record LocalData(SwarmView view) {
   }
 
   /** Whether only global services have used a volume, on a host that has left the swarm. */
-  public boolean isOfRemovedHost(VolumeRecord record) {
+  public boolean isGlobalOnLeftHost(VolumeRecord record) {
     return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
         && view.node(currentNode(record.host())).isEmpty();
   }
 
   /** Returns the users for which the volume is the current copy. Their services may be removed. */
   public List<SlotUse> currentUsers(VolumeRecord record) {
-    return record.users().stream().filter(user -> isCurrent(record, user)).toList();
+    return record.users().stream().filter(user -> isCurrentCopy(record, user)).toList();
   }
 
   /** Returns the current users whose services need the volume, even at 0 replicas. */
-  public List<SlotUse> usersInNeed(VolumeRecord record) {
+  public List<SlotUse> usersNeedingData(VolumeRecord record) {
     return currentUsers(record).stream().filter(this::needsData).toList();
   }
 
   /** Returns the non-empty volumes that a service needs for a user that matches the filter. */
-  public Stream<VolumeRecord> filledVolumes(
+  public Stream<VolumeRecord> nonEmptyVolumes(
       String service, BiPredicate<VolumeRecord, SlotUse> filter) {
-    return of(service).stream()
+    return recordsOf(service).stream()
         .filter(record -> record.state() == CopyState.FILLED)
         .filter(
             record ->
-                usersInNeed(record).stream()
+                usersNeedingData(record).stream()
                     .anyMatch(user -> user.service().equals(service) && filter.test(record, user)));
   }
 
@@ -209,7 +209,8 @@ public record LocalData(SwarmView view) {
   public boolean needsData(SlotUse user) {
     return service(user.service())
         .map(Service::spec)
-        .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely) && mounts(spec, user))
+        .filter(
+            spec -> !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely) && mounts(spec, user))
         .isPresent();
   }
 
@@ -218,7 +219,7 @@ public record LocalData(SwarmView view) {
     if (spec == null || task == null || spec.isGlobal() != (user.slot() == SlotUse.GLOBAL)) {
       return false;
     }
-    return user.source().equals(AnonymousVolumes.SOURCE)
+    return user.source().equals(AnonymousVolumes.PLACEHOLDER)
         ? AnonymousVolumes.areKept(spec.labels())
         : LocalVolumes.allDataSources(task).contains(user.source());
   }
@@ -228,18 +229,18 @@ public record LocalData(SwarmView view) {
     return switch (user.loss()) {
       case NONE, ACCEPTED -> false;
       // the slot started on another node, without this volume
-      case LEFT -> record.state().needsProtection() && needsData(user) && !isCurrent(record, user);
+      case LEFT -> record.state().mayHoldData() && needsData(user) && !isCurrentCopy(record, user);
       case STARTED_EMPTY, REVERTED -> needsData(user);
     };
   }
 
   /** Whether a slot has an unresolved loss in any volume, so that any old copy may be needed. */
   public boolean hasUnresolvedLoss(SlotUse slot) {
-    return of(slot.service()).stream()
+    return recordsOf(slot.service()).stream()
         .anyMatch(
             record ->
                 record.users().stream()
-                    .anyMatch(user -> user.sameAs(slot) && hasUnresolvedLoss(record, user)));
+                    .anyMatch(user -> user.isSameMount(slot) && hasUnresolvedLoss(record, user)));
   }
 
   /** Given an old copy, returns the user's current copy; empty if its slot has none. */

@@ -41,7 +41,7 @@ public record LoggedEvent(
   }
 
   /** Whether this event is the placeholder for all archived events, so any object may change. */
-  public boolean isJump() {
+  public boolean isArchivePlaceholder() {
     return archived != null;
   }
 

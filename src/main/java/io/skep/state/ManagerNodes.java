@@ -23,7 +23,7 @@ final class ManagerNodes {
     for (LoggedEvent event : events) {
       if (event.recorded().event() instanceof NodeEvent) {
         refresh(view, new NodeId(event.id()));
-      } else if (event.isJump()) {
+      } else if (event.isArchivePlaceholder()) {
         Stream.concat(managers.keySet().stream(), view.nodes().keySet().stream())
             .forEach(id -> refresh(view, id));
       }

@@ -24,7 +24,7 @@ record MovedHomes(Host from, Part part) {
   /** How many IDs and host names of a volume's former nodes are remembered. */
   private static final int MAX_MOVED_FROM = 16;
 
-  static DataHomes after(DataHomes before, MoveSpec move, int partNumber) {
+  static DataHomes afterMove(DataHomes before, MoveSpec move, int partNumber) {
     MovedHomes mover = new MovedHomes(move.from(), move.parts().get(partNumber));
     PMap<String, PMap<Long, SlotData>> all = before.services();
     for (Use use : mover.part.uses()) {

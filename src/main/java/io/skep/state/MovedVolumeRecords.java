@@ -16,41 +16,45 @@ import java.util.Optional;
  * {@link Loss} says how it has lost data, such as by leaving it on another node, and follows the
  * data to the new node. {@code index} is the log index of the step's event.
  */
-record MovedVolumeRecords(VolumeRecordFold fold, long index) {
+record MovedVolumeRecords(VolumeRecordFold records, long index) {
   void apply(MoveSpec move, MoveEvent.Step step) {
     switch (step) {
       case MoveEvent.DataMoved moved -> {
         DataHost to = LocalData.host(moved.to());
         for (String name : moved.volumes()) {
           Optional<VolumeRecord> overwritten =
-              fold.data()
+              records
+                  .data()
                   .find(to.id(), name)
-                  .filter(
-                      it -> it.state().needsProtection() && !moved.replaced().containsKey(name));
-          fold.setAside(to, name, moved.replaced().get(name));
-          fold.data().find(moved.from().id(), name).ifPresent(old -> recordArrival(old, to));
+                  .filter(it -> it.state().mayHoldData() && !moved.replaced().containsKey(name));
+          records.renameOrDrop(to, name, moved.replaced().get(name));
+          records.data().find(moved.from().id(), name).ifPresent(old -> recordArrival(old, to));
           overwritten.ifPresent(
-              lost -> fold.data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
+              lost ->
+                  records.data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
         }
       }
       case MoveEvent.OldCopyKept kept ->
           move.parts().get(kept.part()).volumes().stream()
-              .flatMap(name -> fold.data().find(move.from().id(), name).stream())
+              .flatMap(name -> records.data().find(move.from().id(), name).stream())
               // Skips volumes that a later move has brought back, because the node does not rename
               // those.
               .filter(
                   old ->
-                      fold.data().currentUsers(old).stream()
+                      records.data().currentUsers(old).stream()
                           .allMatch(it -> it.slot() == SlotUse.GLOBAL))
               .toList()
-              .forEach(old -> fold.setAside(old.host(), old.name(), kept.names().get(old.name())));
+              .forEach(
+                  old ->
+                      records.renameOrDrop(old.host(), old.name(), kept.names().get(old.name())));
       case MoveEvent.CopyDiscarded discarded ->
           discarded
               .kept()
               .forEach(
                   (name, copy) ->
-                      fold.data()
-                          .find(fold.data().currentNode(LocalData.host(move.from())), name)
+                      records
+                          .data()
+                          .find(records.data().currentNode(LocalData.host(move.from())), name)
                           .ifPresent(
                               source ->
                                   recordAbandonedCopy(
@@ -68,23 +72,24 @@ record MovedVolumeRecords(VolumeRecordFold fold, long index) {
   private void recordArrival(VolumeRecord old, DataHost to) {
     List<SlotUse> slots = old.users().stream().filter(it -> it.slot() != SlotUse.GLOBAL).toList();
     if (!slots.isEmpty()) {
-      fold.put(
+      records.put(
           old.withHost(to)
               .with(VolumeRecord.Content.of(old.state()))
               .withUsers(slots)
               .withCurrentSince(index));
     }
-    fold.put(withoutLoss(old));
+    records.put(withoutLoss(old));
   }
 
   /** A move overwrites a lost copy: slots that had left it now count as having started empty. */
   private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
     VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
-    fold.put(
+    records.put(
         next.with(after.with("", next.state(), ""))
             .mapUsers(
                 user ->
-                    lost.users().stream().anyMatch(it -> it.sameAs(user) && it.loss() == Loss.LEFT)
+                    lost.users().stream()
+                            .anyMatch(it -> it.isSameMount(user) && it.loss() == Loss.LEFT)
                         ? user.withLoss(Loss.STARTED_EMPTY)
                         : user));
   }
@@ -94,9 +99,9 @@ record MovedVolumeRecords(VolumeRecordFold fold, long index) {
    * move keeps its copy when that may be the last one.
    */
   private void recordAbandonedCopy(VolumeRecord source, DataHost to, String copy) {
-    fold.put(withoutLoss(source).withHost(to).renamedTo(copy));
+    records.put(withoutLoss(source).withHost(to).renamedTo(copy));
     if (source.state() == CopyState.FILLED) {
-      fold.put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
+      records.put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
     }
   }
 

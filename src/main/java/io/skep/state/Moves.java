@@ -37,7 +37,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return Optional.ofNullable(underWay.getOrDefault(id, ended.get(id)));
   }
 
-  public List<MoveId> newest() {
+  public List<MoveId> newestFirst() {
     return Stream.concat(underWay.entrySet().stream(), ended.entrySet().stream())
         .sorted(Comparator.comparingLong(each -> -each.getValue().createdIndex()))
         .map(Map.Entry::getKey)
@@ -45,7 +45,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /** Returns the move that has yet to change this volume on this node. */
-  public Optional<MoveId> claimingMove(NodeId node, String volume) {
+  public Optional<MoveId> pendingMoveOf(NodeId node, String volume) {
     return underWay.entrySet().stream()
         .filter(each -> each.getValue().value().claims(node, volume))
         .map(Map.Entry::getKey)
@@ -79,7 +79,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /** Returns the host to which the data of the task's slot have yet to move. */
-  public static Optional<Host> destination(SwarmView view, Task task) {
+  public static Optional<Host> dataDestination(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .sorted(Comparator.comparingLong(Versioned::createdIndex))
         .map(Versioned::value)
@@ -101,13 +101,13 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
                     .filter(
                         each ->
                             movesWithPart(view, move, each.part(), task)
-                                || mounts(task, each.part())))
+                                || mountsVolumeOf(task, each.part())))
         .flatMap(each -> node(view, each.host()).stream())
         .sorted()
         .toList();
   }
 
-  public static boolean mounts(Task task, Part part) {
+  public static boolean mountsVolumeOf(Task task, Part part) {
     return !Collections.disjoint(LocalVolumes.allDataSources(task.spec()), part.volumes());
   }
 
@@ -165,7 +165,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
     return view.withShared(
         logged.index(),
         event instanceof MoveEvent.DataMoved moved
-            ? shared.withHomes(MovedHomes.after(shared.homes(), after.spec(), moved.part()))
+            ? shared.withHomes(MovedHomes.afterMove(shared.homes(), after.spec(), moved.part()))
             : shared);
   }
 

@@ -28,7 +28,9 @@ public final class NamedHomes {
   static Optional<Map<Long, SlotData>> apply(
       SwarmView view, ServiceSpec spec, Map<Long, SlotData> currentSlots) {
     TaskSpec task = spec.taskTemplate();
-    if (task == null || spec.label(DataHosts.LABEL).isEmpty() || !view.allows(Feature.DATA_HOSTS)) {
+    if (task == null
+        || spec.label(DataHosts.LABEL).isEmpty()
+        || !view.supports(Feature.DATA_HOSTS)) {
       return Optional.empty();
     }
     Map<Long, SlotData> slots = new HashMap<>(currentSlots);
@@ -42,7 +44,7 @@ public final class NamedHomes {
     boolean adoptsVolumes = !AnonymousVolumes.adopted(spec.labels()).isEmpty();
     List<String> sources =
         LocalVolumes.allDataSources(task).stream()
-            .filter(source -> adoptsVolumes || !source.equals(AnonymousVolumes.SOURCE))
+            .filter(source -> adoptsVolumes || !source.equals(AnonymousVolumes.PLACEHOLDER))
             .toList();
     DataHosts.of(spec)
         .forEach(
@@ -72,11 +74,13 @@ public final class NamedHomes {
     return view.service(task.serviceId())
         .map(service -> service.value().spec())
         .filter(spec -> spec.label(DataHosts.LABEL).isPresent())
-        .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+        .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely))
         .map(spec -> DataHosts.of(spec).get(task.slot()))
-        .filter(_ -> task.nodeId() == null && view.allows(Feature.DATA_HOSTS))
+        .filter(_ -> task.nodeId() == null && view.supports(Feature.DATA_HOSTS))
         .filter(
-            _ -> LocalVolumes.allDataSources(task.spec()).equals(List.of(AnonymousVolumes.SOURCE)))
+            _ ->
+                LocalVolumes.allDataSources(task.spec())
+                    .equals(List.of(AnonymousVolumes.PLACEHOLDER)))
         .map(host -> home(view, "", host));
   }
 

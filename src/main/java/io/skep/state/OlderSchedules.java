@@ -18,8 +18,8 @@ final class OlderSchedules {
   private OlderSchedules() {}
 
   /** Returns the service after an event, marked if an old leader has set an ambiguous schedule. */
-  static Service markIfLegacy(SwarmView view, @Nullable Service before, Service after) {
-    if (view.cluster() == null || view.allows(Feature.SCHEDULE_DAYS)) {
+  static Service markIfAmbiguous(SwarmView view, @Nullable Service before, Service after) {
+    if (view.cluster() == null || view.supports(Feature.SCHEDULE_DAYS)) {
       return after;
     }
     Optional<String> previousSchedule =

@@ -18,13 +18,13 @@ final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
   private final long[][] blocks;
 
   /** How many entries at the start of the first block have been dropped. */
-  private final int skipped;
+  private final int droppedCount;
 
   private final int size;
 
-  private PackedTimes(long[][] blocks, int skipped, int size) {
+  private PackedTimes(long[][] blocks, int droppedCount, int size) {
     this.blocks = blocks;
-    this.skipped = skipped;
+    this.droppedCount = droppedCount;
     this.size = size;
   }
 
@@ -50,13 +50,13 @@ final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
 
   /** Appends a timestamp, and drops the oldest one if the queue is full. */
   PackedTimes plus(Instant time, long maxSize) {
-    int end = skipped + size;
+    int end = droppedCount + size;
     int last = end / BLOCK_ENTRIES;
     long[][] next = Arrays.copyOf(blocks, last + 1);
     next[last] =
         last == blocks.length ? new long[2] : Arrays.copyOf(blocks[last], blocks[last].length + 2);
     put(next, end, time);
-    int first = size < maxSize ? skipped : skipped + 1;
+    int first = size < maxSize ? droppedCount : droppedCount + 1;
     return new PackedTimes(
         Arrays.copyOfRange(next, first / BLOCK_ENTRIES, next.length),
         first % BLOCK_ENTRIES,
@@ -65,7 +65,7 @@ final class PackedTimes extends AbstractList<Instant> implements RandomAccess {
 
   @Override
   public Instant get(int index) {
-    int position = skipped + Objects.checkIndex(index, size);
+    int position = droppedCount + Objects.checkIndex(index, size);
     long[] block = blocks[position / BLOCK_ENTRIES];
     return Instant.ofEpochSecond(
         block[2 * (position % BLOCK_ENTRIES)], block[2 * (position % BLOCK_ENTRIES) + 1]);

@@ -37,7 +37,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
       AddressAllocations allocations, ServiceId id, @Nullable ServiceSpec spec) {
     boolean hadFreePorts = true;
     List<PortConfig> all = new ArrayList<>();
-    PMap<String, Long> last = allocations.lastPorts();
+    PMap<String, Long> lastAssigned = allocations.lastPorts();
     ServiceAddresses before = allocations.services().get(id);
     List<PortConfig> previousPorts = before == null ? List.of() : before.ports();
     List<PortConfig> requested = spec == null ? List.of() : Endpoints.ports(spec);
@@ -52,16 +52,16 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
       long assigned = previousNumbers.getOrDefault(port, NO_PORT);
       if (assigned == 0) {
         String protocol = String.valueOf(port.protocol());
-        long newest = last.getOrDefault(protocol, MIN_DYNAMIC_PORT - 1);
-        long next = nextFree(taken.getOrDefault(protocol, new BitSet()), newest);
+        long lastPort = lastAssigned.getOrDefault(protocol, MIN_DYNAMIC_PORT - 1);
+        long next = nextFree(taken.getOrDefault(protocol, new BitSet()), lastPort);
         hadFreePorts &= next != NO_PORT;
-        assigned = next == NO_PORT ? newest : next;
-        last = last.plus(protocol, assigned);
+        assigned = next == NO_PORT ? lastPort : next;
+        lastAssigned = lastAssigned.plus(protocol, assigned);
       }
       all.add(withPublishedPort(port, assigned));
       markTaken(taken, all.getLast());
     }
-    return new PortAllocations(all, last, hadFreePorts);
+    return new PortAllocations(all, lastAssigned, hadFreePorts);
   }
 
   /** Returns the last assigned port of each protocol after a service's ports have changed. */

@@ -5,7 +5,7 @@ import io.skep.access.Kind;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ public final class ReadableViews {
     var tasks =
         filter(
             all.tasks(),
-            (id, each) -> access.canSeeObject(Kind.SERVICE, labels(all, each.value())));
+            (id, each) -> access.canSeeObject(Kind.SERVICE, serviceLabels(all, each.value())));
     Set<ServiceId> withTasks =
         tasks.values().stream().map(each -> each.value().serviceId()).collect(Collectors.toSet());
     var byNode = new HashMap<>(all.tasksByNode());
@@ -64,8 +64,9 @@ public final class ReadableViews {
   }
 
   /** Returns the labels that decide access to a task: the current labels of its service. */
-  public static Map<String, String> labels(SwarmView view, Task task) {
-    return view.service(OneOff.owner(task.serviceId())) // also for a task of "skep run"
+  public static Map<String, String> serviceLabels(SwarmView view, Task task) {
+    return view.service(
+            OneOffNames.originService(task.serviceId())) // also for a task of "skep run"
         .map(each -> each.value().spec().labels())
         .orElse(task.serviceLabels());
   }
@@ -100,7 +101,7 @@ public final class ReadableViews {
                 filter(volumes.names(), (name, id) -> readable.containsKey(id)),
                 filter(volumes.users(), (id, tasks) -> readable.containsKey(id))))
         .withDeployments(
-            deployments.without(deployments.newest(each -> !access.canSee(each.topic()))))
+            deployments.without(deployments.newest(each -> !access.canSee(each.accessScope()))))
         .withSubscriptions(
             HashTreePMap.empty(),
             filter(

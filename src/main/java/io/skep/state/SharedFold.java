@@ -32,8 +32,8 @@ import org.pcollections.PMap;
 final class SharedFold {
   private SharedFold() {}
 
-  static SwarmView applySecret(SwarmView v, LoggedEvent logged, SecretEvent event, Meta meta) {
-    SharedObjects shared = v.shared();
+  static SwarmView applySecret(SwarmView view, LoggedEvent logged, SecretEvent event, Meta meta) {
+    SharedObjects shared = view.shared();
     SecretId id = new SecretId(logged.id());
     Versioned<SealedPayload> before = shared.secrets().get(id);
     SealedPayload after =
@@ -44,7 +44,7 @@ final class SharedFold {
             new ObjectName(EntityKind.SECRET, after.name()),
             id.value(),
             after.removed());
-    return v.withShared(
+    return view.withShared(
         logged.index(),
         shared.withSecrets(
             after.removed()
@@ -53,8 +53,8 @@ final class SharedFold {
             names));
   }
 
-  static SwarmView applyConfig(SwarmView v, LoggedEvent logged, ConfigEvent event, Meta meta) {
-    SharedObjects shared = v.shared();
+  static SwarmView applyConfig(SwarmView view, LoggedEvent logged, ConfigEvent event, Meta meta) {
+    SharedObjects shared = view.shared();
     ConfigId id = new ConfigId(logged.id());
     Versioned<SealedPayload> before = shared.configs().get(id);
     SealedPayload after =
@@ -65,7 +65,7 @@ final class SharedFold {
             new ObjectName(EntityKind.CONFIG, after.name()),
             id.value(),
             after.removed());
-    return v.withShared(
+    return view.withShared(
         logged.index(),
         shared.withConfigs(
             after.removed()
@@ -75,8 +75,8 @@ final class SharedFold {
   }
 
   static SwarmView applySubscription(
-      SwarmView v, LoggedEvent logged, SubscriptionEvent event, Meta meta) {
-    SharedObjects shared = v.shared();
+      SwarmView view, LoggedEvent logged, SubscriptionEvent event, Meta meta) {
+    SharedObjects shared = view.shared();
     SubscriptionId id = new SubscriptionId(logged.id());
     Versioned<Subscription> before = shared.subscriptions().get(id);
     Subscription after =
@@ -88,7 +88,7 @@ final class SharedFold {
             new ObjectName(EntityKind.SUBSCRIPTION, after.name()),
             id.value(),
             after.removed());
-    return v.withShared(
+    return view.withShared(
         logged.index(),
         shared.withSubscriptions(
             after.removed()
@@ -97,8 +97,8 @@ final class SharedFold {
             names));
   }
 
-  static SwarmView applyNetwork(SwarmView v, LoggedEvent logged, NetworkEvent event, Meta meta) {
-    SharedObjects shared = v.shared();
+  static SwarmView applyNetwork(SwarmView view, LoggedEvent logged, NetworkEvent event, Meta meta) {
+    SharedObjects shared = view.shared();
     NetworkId id = new NetworkId(logged.id());
     Versioned<Network> before = shared.networks().get(id);
     Network after =
@@ -110,7 +110,7 @@ final class SharedFold {
             id.value(),
             after.removed());
     if (after.removed()) {
-      return v.withShared(
+      return view.withShared(
           logged.index(),
           shared
               .withNetworks(shared.networks().minus(id), names)
@@ -118,14 +118,14 @@ final class SharedFold {
     }
     AddressAllocations addresses =
         before == null
-            ? allocateNetwork(shared.addresses(), id, after.spec(), event, v.cluster())
+            ? allocateNetwork(shared.addresses(), id, after.spec(), event, view.cluster())
             : shared
                 .addresses()
                 .with(
                     containerAddresses(id, before.value()),
                     containerAddresses(id, after),
                     meta.time());
-    return v.withShared(
+    return view.withShared(
         logged.index(),
         shared
             .withNetworks(shared.networks().plus(id, entry(before, after, logged.index())), names)

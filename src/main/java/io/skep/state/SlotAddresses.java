@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  */
 public record SlotAddresses(SwarmView view) {
   /** Whether DNS names resolve to this task's own address. */
-  public boolean appliesTo(Task task) {
-    return view.has(Default.COMPOSE_CONTAINERS) && new SlotContainers(view).appliesTo(task);
+  public boolean resolvesToTask(Task task) {
+    return view.hasAdopted(Default.COMPOSE_CONTAINERS) && new SlotContainers(view).appliesTo(task);
   }
 
   /** Returns the address that an unassigned task inherits; empty if it needs a new one. */
@@ -46,7 +46,7 @@ public record SlotAddresses(SwarmView view) {
                 .flatMap(List::stream));
     List<Optional<AllocatedAddress>> candidates =
         List.of(
-            virtualIp.filter(_ -> appliesTo(task) && task.slot() == 1),
+            virtualIp.filter(_ -> resolvesToTask(task) && task.slot() == 1),
             previousAddress.filter(_ -> !virtualIp.equals(previousAddress)));
     // A task that reuses a donor task's container keeps its address, which may be in /etc/hosts.
     return (containers.containerDonor(task).isPresent() ? candidates.reversed() : candidates)

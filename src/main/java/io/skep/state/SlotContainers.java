@@ -2,7 +2,7 @@ package io.skep.state;
 
 import io.skep.entity.task.Task;
 import io.skep.model.Feature;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.RestartLabel;
@@ -23,8 +23,8 @@ public record SlotContainers(SwarmView view) {
   public boolean appliesTo(Task task) {
     // Excludes tasks with cluster volumes, whose paths differ from task to task.
     return ComposeService.hasComposeBehaviour(task.spec())
-        && view.allows(Feature.CONTAINER_REUSE)
-        && !OneOff.isOneOff(task.serviceId())
+        && view.supports(Feature.CONTAINER_REUSE)
+        && !OneOffNames.isOneOff(task.serviceId())
         && task.volumes().isEmpty();
   }
 
@@ -34,7 +34,8 @@ public record SlotContainers(SwarmView view) {
       return Optional.empty();
     }
     List<Entry> slotTasks = tasksInSlot(task);
-    return containerHolder(slotTasks.stream().takeWhile(each -> !each.task().equals(task)).toList())
+    return lastContainerUser(
+            slotTasks.stream().takeWhile(each -> !each.task().equals(task)).toList())
         .filter(it -> !it.task().isRunnable() && hasSameSpec(it.task(), task))
         .filter(it -> task.nodeId() == null || task.nodeId().equals(it.task().nodeId()));
   }
@@ -43,7 +44,7 @@ public record SlotContainers(SwarmView view) {
   public boolean hasReusableContainer(TaskId id) {
     Task task = view.task(id).orElseThrow().value();
     return appliesTo(task)
-        && containerHolder(tasksInSlot(task)).filter(it -> it.id().equals(id)).isPresent();
+        && lastContainerUser(tasksInSlot(task)).filter(it -> it.id().equals(id)).isPresent();
   }
 
   /** Returns the task that currently has this task's container, which may be the task itself. */
@@ -76,7 +77,7 @@ public record SlotContainers(SwarmView view) {
    * Returns the task that has the slot's most recently started container. Falls back on tasks with
    * a container ID, the only sign that a task which was shut down may have started.
    */
-  private static Optional<Entry> containerHolder(List<Entry> tasks) {
+  private static Optional<Entry> lastContainerUser(List<Entry> tasks) {
     return tasks.reversed().stream()
         .filter(each -> each.task().hasStarted())
         .findFirst()

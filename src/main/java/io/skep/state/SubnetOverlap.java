@@ -28,7 +28,7 @@ public record SubnetOverlap(
   /** How many nodes a warning lists, and how many overlaps a summary lists. */
   private static final int MAX_LISTED = 3;
 
-  private static final Comparator<SubnetOverlap> ENGINES_FIRST =
+  private static final Comparator<SubnetOverlap> ENGINE_ROUTES_FIRST =
       Comparator.comparing((SubnetOverlap each) -> !each.route().belongsToEngine())
           .thenComparing(SubnetOverlap::network)
           .thenComparing(SubnetOverlap::subnet)
@@ -90,7 +90,7 @@ public record SubnetOverlap(
             });
       }
     }
-    found.sort(ENGINES_FIRST);
+    found.sort(ENGINE_ROUTES_FIRST);
     return found;
   }
 

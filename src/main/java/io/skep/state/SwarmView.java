@@ -113,14 +113,14 @@ public record SwarmView(
   }
 
   /** Returns the index of the event that removed a service or node; empty if no tasks remain. */
-  public OptionalLong removalOf(String kind, String id) {
+  public OptionalLong removalIndex(String kind, String id) {
     Long index = removals.get(kind + "|" + id);
     return index == null ? OptionalLong.empty() : OptionalLong.of(index);
   }
 
   /** Returns the view after one more event. Indexes may skip the journal's internal events. */
   public SwarmView apply(LoggedEvent event) {
-    return Fold.apply(this, event);
+    return ViewFold.apply(this, event);
   }
 
   public SwarmView applyAll(Iterable<LoggedEvent> events) {
@@ -298,7 +298,7 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         next,
-        horizon.withAhead(false),
+        horizon.withIncomplete(false),
         policy,
         clockOffset);
   }
@@ -346,23 +346,23 @@ public record SwarmView(
   }
 
   /** The last event index shared with a swarm of which this is a separate restore; else 0. */
-  public long separatedAfter() {
-    return cluster == null ? 0 : cluster.value().separatedAfter();
+  public long forkIndex() {
+    return cluster == null ? 0 : cluster.value().forkIndex();
   }
 
   /** Returns the storage format version in which events may be written. */
-  public int format() {
-    return cluster == null ? Release.FIRST.format() : cluster.value().format();
+  public int storageFormat() {
+    return cluster == null ? Release.V0_1.format() : cluster.value().format();
   }
 
-  public boolean allows(Feature feature) {
-    return feature.isIn(format());
+  public boolean supports(Feature feature) {
+    return feature.existsInFormat(storageFormat());
   }
 
   /** Returns the swarm's default for when a slot may leave the node that has its local volumes. */
   public DataPolicy defaultDataPolicy() {
     SwarmSpec spec = cluster == null ? null : cluster.value().spec();
-    return spec == null || !allows(Feature.DEFAULT_DATA_POLICY)
+    return spec == null || !supports(Feature.DEFAULT_DATA_POLICY)
         ? DataPolicy.DEFAULT
         : DataPolicy.ofSwarm(spec.labels());
   }
@@ -376,7 +376,7 @@ public record SwarmView(
         new VolumeBackups(new LocalData(this)).hasBackup(String.valueOf(spec.name()))
             ? new DataPolicy.Never()
             : defaultDataPolicy();
-    return has(Default.COMPOSE_WAITS) // Compose services then default to never
+    return hasAdopted(Default.COMPOSE_WAITS) // Compose services then default to never
         ? DataPolicy.of(spec, fallback)
         : DataPolicy.declared(spec).orElse(fallback);
   }
@@ -398,22 +398,23 @@ public record SwarmView(
   public boolean encryptsByDefault() {
     SwarmSpec spec = cluster == null ? null : cluster.value().spec();
     return spec != null
-        && allows(Feature.DEFAULT_ENCRYPTION)
+        && supports(Feature.DEFAULT_ENCRYPTION)
         && "true".equals(Immutable.sortedOrEmpty(spec.labels()).get(NetworkSpec.ENCRYPTED_LABEL));
   }
 
   /** Returns the release whose default behavior the swarm uses, identified by its format number. */
-  public int defaults() {
+  public int defaultsVersion() {
     return cluster == null ? Release.CURRENT.format() : cluster.value().defaults();
   }
 
   /** Whether the swarm has adopted a default behavior that a release changed. */
-  public boolean has(Default changedDefault) {
-    return changedDefault.isIn(defaults());
+  public boolean hasAdopted(Default changedDefault) {
+    return changedDefault.isIn(defaultsVersion());
   }
 
   /** Whether an update or rollback starts a new task before it stops the old one. */
   public boolean startsFirst(Service service) {
-    return service.startsFirst() && !(has(Default.ONE_WRITER) && service.hasOneWriter());
+    return service.startsFirst()
+        && !(hasAdopted(Default.ONE_WRITER) && service.forbidsTwoWriters());
   }
 }

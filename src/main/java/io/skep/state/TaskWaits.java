@@ -3,7 +3,7 @@ package io.skep.state;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -123,7 +123,7 @@ public final class TaskWaits {
   }
 
   private static Optional<NodeCondition> blockingCondition(Node node) {
-    return SickNodes.preventingStart(node, true) // true: as for a task that uses networks
+    return BlockedNodes.preventingStart(node, true) // true: as for a task that uses networks
         .findFirst()
         .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND));
   }
@@ -145,7 +145,7 @@ public final class TaskWaits {
     if (notBefore != null && now.isBefore(notBefore)) {
       return "waiting for the restart delay, until " + notBefore.truncatedTo(ChronoUnit.SECONDS);
     }
-    if (OneOff.isOneOff(task.serviceId())) {
+    if (OneOffNames.isOneOff(task.serviceId())) {
       return "waiting for its client to attach";
     }
     boolean previousRuns =

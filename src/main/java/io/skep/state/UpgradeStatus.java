@@ -19,7 +19,7 @@ public record UpgradeStatus(int format, int newest, List<NodeRelease> nodes) {
   /** Returns the status, with the nodes sorted by name. */
   public static UpgradeStatus of(SwarmView view) {
     return new UpgradeStatus(
-        view.format(),
+        view.storageFormat(),
         Release.CURRENT.format(),
         view.nodes().entrySet().stream()
             .map(each -> of(each.getKey(), each.getValue().value()))

@@ -49,12 +49,12 @@ public record Versioned<T>(
   }
 
   /** Converts the value's shifted creation time back to what the wall clock showed then. */
-  public Instant unshiftedCreatedAt(Instant createdAt) {
+  public Instant wallClockCreatedAt(Instant createdAt) {
     return createdAt.minusMillis(createdShift);
   }
 
   /** Converts the value's shifted update time back to what the wall clock showed then. */
-  public Instant unshiftedUpdatedAt(Instant updatedAt) {
+  public Instant wallClockUpdatedAt(Instant updatedAt) {
     return updatedAt.minusMillis(updatedShift);
   }
 }

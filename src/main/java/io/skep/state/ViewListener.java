@@ -13,7 +13,7 @@ public interface ViewListener {
   static ViewListener of(Set<EntityKind> kinds, ViewListener listener) {
     return (view, events) -> {
       for (LoggedEvent event : events) {
-        if (kinds.contains(event.kind()) || event.isJump()) {
+        if (kinds.contains(event.kind()) || event.isArchivePlaceholder()) {
           listener.changed(view, events);
           return;
         }

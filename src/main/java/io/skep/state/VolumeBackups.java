@@ -3,7 +3,7 @@ package io.skep.state;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.LastBackup;
 import io.skep.model.data.SlotUse;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Relates backup jobs to the local volumes that they back up. */
 public record VolumeBackups(LocalData data) {
   /** A volume to back up, and the slot of a replicated service whose current data it holds. */
-  public record Source(VolumeRecord volume, SlotUse user) {}
+  public record Source(VolumeRecord volume, SlotUse slotUse) {}
 
   /**
    * Returns the volume that a backup task backs up. Job slot n prefers service slot n + 1, as jobs
@@ -27,12 +27,12 @@ public record VolumeBackups(LocalData data) {
    */
   public Optional<Source> sourceOf(Task task) {
     return BackupLabels.volumes(task.spec()).stream()
-        .flatMap(name -> data.named(name).stream())
+        .flatMap(name -> data.recordsNamed(name).stream())
         .flatMap(record -> owners(record).map(user -> new Source(record, user)))
-        .filter(source -> source.user().slot() != SlotUse.GLOBAL)
+        .filter(source -> source.slotUse().slot() != SlotUse.GLOBAL)
         .min(
-            Comparator.comparing((Source it) -> it.user().slot() != task.slot() + 1)
-                .thenComparingLong(it -> it.user().slot()));
+            Comparator.comparing((Source it) -> it.slotUse().slot() != task.slot() + 1)
+                .thenComparingLong(it -> it.slotUse().slot()));
   }
 
   /** Returns a backup task's source volume if that is now on another node, as after a restore. */
@@ -47,9 +47,9 @@ public record VolumeBackups(LocalData data) {
   }
 
   /** Returns the task's spec for a node, with {@code SKEP_DATA_SINCE} set for a backup task. */
-  public TaskSpec specOn(Task task, NodeId node) {
+  public TaskSpec specWithBackupEnv(Task task, NodeId node) {
     if (!"true".equals(task.serviceLabels().get(BackupLabels.BACKUP))
-        || OneOff.isOneOff(task.serviceId())) { // a task of skep run
+        || OneOffNames.isOneOff(task.serviceId())) { // a task of skep run
       return task.spec();
     }
     return dataSince(
@@ -66,7 +66,7 @@ public record VolumeBackups(LocalData data) {
 
   /** Returns the slots that need a volume, except those of jobs. */
   private Stream<SlotUse> owners(VolumeRecord record) {
-    return data.usersInNeed(record).stream()
+    return data.usersNeedingData(record).stream()
         .filter(
             user ->
                 data.service(user.service())
@@ -98,6 +98,6 @@ public record VolumeBackups(LocalData data) {
   /** Whether any volume of a service has been backed up, on any node. */
   public boolean hasBackup(String service) {
     return data.view().shared().localVolumes().namesByService().containsKey(service)
-        && data.of(service).stream().anyMatch(record -> record.lastBackup() != null);
+        && data.recordsOf(service).stream().anyMatch(record -> record.lastBackup() != null);
   }
 }

@@ -11,7 +11,7 @@ import io.skep.model.DataHost;
 import io.skep.model.Feature;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
@@ -114,12 +114,13 @@ final class VolumeRecordFold {
       updateRecords(
           records ->
               records.with(
-                  (record.dataSince() == null ? asNew(record) : record).withVersion(index)));
+                  (record.dataSince() == null ? withNewHistory(record) : record)
+                      .withVersion(index)));
     }
   }
 
-  private VolumeRecord asNew(VolumeRecord record) {
-    return record.withHistory(time, null);
+  private VolumeRecord withNewHistory(VolumeRecord record) {
+    return record.withDataHistory(time, null);
   }
 
   private void remove(VolumeRecord record) {
@@ -135,7 +136,7 @@ final class VolumeRecordFold {
 
   private void onTaskStarted(SwarmView before, Task task, TaskStatus status) {
     NodeId node = task.nodeId();
-    ServiceId id = OneOff.owner(task.serviceId());
+    ServiceId id = OneOffNames.originService(task.serviceId());
     Service service = view.service(id).map(Versioned::value).orElse(null);
     if (node == null || service == null || view.node(node).isEmpty()) {
       return;
@@ -155,7 +156,7 @@ final class VolumeRecordFold {
     container
         .map(ContainerStatus::keptVolumes)
         .orElse(List.of())
-        .forEach(name -> sources.put(name, AnonymousVolumes.SOURCE));
+        .forEach(name -> sources.put(name, AnonymousVolumes.PLACEHOLDER));
     sources.forEach(
         (name, source) ->
             recordUse(
@@ -185,7 +186,7 @@ final class VolumeRecordFold {
         .flatMap(name -> data().find(node, name).stream())
         .filter(record -> !record.state().isLost())
         .toList()
-        .forEach(record -> put(record.withHistory(record.dataSince(), backup)));
+        .forEach(record -> put(record.withDataHistory(record.dataSince(), backup)));
   }
 
   /** Records a user of a volume, and marks the copies that its slot has left for this one. */
@@ -193,23 +194,24 @@ final class VolumeRecordFold {
     LocalData dataBefore = new LocalData(before);
     Loss previousLoss =
         record.users().stream()
-            .filter(user::sameAs)
+            .filter(user::isSameMount)
             .map(SlotUse::loss)
             .findFirst()
             .orElse(Loss.NONE);
-    boolean isCurrent = data().isCurrent(record, user);
+    boolean isCurrent = data().isCurrentCopy(record, user);
     boolean hasReturned =
-        previousLoss == Loss.LEFT && isCurrent && !dataBefore.isCurrent(record, user);
+        previousLoss == Loss.LEFT && isCurrent && !dataBefore.isCurrentCopy(record, user);
     // A slot that returns to a copy with data keeps its loss until the node confirms the volume.
     boolean isResolved =
-        previousLoss == Loss.ACCEPTED || (hasReturned && !record.state().needsProtection());
+        previousLoss == Loss.ACCEPTED || (hasReturned && !record.state().mayHoldData());
     VolumeRecord next =
         record.with(user.withLoss(isCurrent && isResolved ? Loss.NONE : previousLoss));
-    if (isCurrent && (!dataBefore.isCurrent(record, user) || record.users().isEmpty())) {
+    if (isCurrent && (!dataBefore.isCurrentCopy(record, user) || record.users().isEmpty())) {
       next = next.withCurrentSince(index);
     }
-    if (!record.state().needsProtection()
-        || (!dataBefore.isCurrent(record, user) && dataBefore.usersInNeed(record).isEmpty())) {
+    if (!record.state().mayHoldData()
+        || (!dataBefore.isCurrentCopy(record, user)
+            && dataBefore.usersNeedingData(record).isEmpty())) {
       // The node's pre-start check expected no data here and the task may write, so the recorded
       // content may be outdated.
       next = next.with(record.content().invalidated());
@@ -217,23 +219,23 @@ final class VolumeRecordFold {
     put(
         user.slot() == SlotUse.GLOBAL
             ? next
-            : next.withOwner(dataBefore.keptVolumes().labelsWithAdoptedVolumes(task)));
+            : next.withOwner(dataBefore.retainedVolumes().labelsWithAdoptedVolumes(task)));
     // An update that sends a slot back to the copy that it had left is an operator's repair.
     boolean isRepair = hasReturned && task.isMadeByUpdate();
     if (dataBefore.home(user).isPresent()
-        && view.allows(Feature.VOLUME_RECORDS)
+        && view.supports(Feature.VOLUME_RECORDS)
         && data().needsData(user)
         && !dataBefore
             .home(user)
             .map(SlotData.Home::node)
             .equals(data().home(user).map(SlotData.Home::node))) {
-      for (VolumeRecord old : data().of(user.service())) {
-        if (dataBefore.isCurrent(old, user) && !data().isCurrent(old, user)) {
+      for (VolumeRecord old : data().recordsOf(user.service())) {
+        if (dataBefore.isCurrentCopy(old, user) && !data().isCurrentCopy(old, user)) {
           boolean isIntended = isRepair || data().users().isGuestJob(old, user);
           put(
               old.mapUsers(
                   each ->
-                      each.sameAs(user)
+                      each.isSameMount(user)
                           ? each.withLoss(isIntended ? Loss.ACCEPTED : each.loss().afterLeaving())
                           : each));
         }
@@ -242,7 +244,7 @@ final class VolumeRecordFold {
   }
 
   /** Renames a record to {@code copy}, or drops it if that is null because there were no files. */
-  void setAside(DataHost host, String name, @Nullable String copy) {
+  void renameOrDrop(DataHost host, String name, @Nullable String copy) {
     data()
         .find(host.id(), name)
         .ifPresent(
@@ -279,7 +281,7 @@ final class VolumeRecordFold {
                 .with(oldContent.with(seen.id(), seen.state(), ""))
                 .mapUsers(
                     user ->
-                        data().isCurrent(record, user)
+                        data().isCurrentCopy(record, user)
                             ? withCurrentServiceId(
                                 user.withLoss(lossAfter(seen, before, user.loss())))
                             : user);
@@ -290,7 +292,7 @@ final class VolumeRecordFold {
                 && !oldContent.lastId().equals(seen.id())
                 && !oldContent.isPreviousId(seen.id())
                 && next.users().stream().allMatch(user -> user.loss() == Loss.NONE);
-        put(hasNewData ? asNew(next) : next);
+        put(hasNewData ? withNewHistory(next) : next);
       }
       case DataEvent.VolumeLost lost ->
           put(record.with(oldContent.with(oldContent.id(), lost.state(), lost.movedTo())));
@@ -300,11 +302,11 @@ final class VolumeRecordFold {
         put(
             record
                 .with(oldContent.with("", CopyState.GIVEN_UP, ""))
-                .mapUsers(user -> data().isCurrent(record, user) ? user.withLoss(loss) : user));
+                .mapUsers(user -> data().isCurrentCopy(record, user) ? user.withLoss(loss) : user));
         // Skips global services, whose volumes on other nodes are not copies of this one.
         data().currentUsers(record).stream()
             .filter(user -> byOperator && user.slot() != SlotUse.GLOBAL)
-            .forEach(user -> acceptLoss(user.service(), user::sameAs));
+            .forEach(user -> acceptLoss(user.service(), user::isSameMount));
       }
       case DataEvent.SecondWritersSeen seen -> // Several containers run the same program on it.
           put(
@@ -331,7 +333,7 @@ final class VolumeRecordFold {
           : Loss.STARTED_EMPTY;
     }
     if (seen.state() == CopyState.FILLED && oldContent.isPreviousId(seen.id())) {
-      return oldContent.state().needsProtection() ? Loss.REVERTED : Loss.NONE;
+      return oldContent.state().mayHoldData() ? Loss.REVERTED : Loss.NONE;
     }
     // A filled volume on another disk counts as a restore only after a recorded loss or a rejoin.
     // Otherwise it is assumed to be a stale volume that the disk already had.
@@ -353,8 +355,8 @@ final class VolumeRecordFold {
     List<SlotUse> users = data().currentUsers(record);
     remove(record);
     for (SlotUse user : users) {
-      if (data().of(user.service()).stream()
-          .noneMatch(other -> data().currentUsers(other).stream().anyMatch(user::sameAs))) {
+      if (data().recordsOf(user.service()).stream()
+          .noneMatch(other -> data().currentUsers(other).stream().anyMatch(user::isSameMount))) {
         updateHomes(homes -> homes.without(user.service(), user.slot(), user.source()::equals));
       }
     }
@@ -363,7 +365,7 @@ final class VolumeRecordFold {
   /** Switches slots back to older copies of their volumes. */
   private void onSlotsReturned(DataEvent.SlotsReturned event) {
     LocalData dataBefore = data();
-    event.replaced().forEach((name, copy) -> setAside(event.host(), name, copy));
+    event.replaced().forEach((name, copy) -> renameOrDrop(event.host(), name, copy));
     for (DataEvent.Returned each : event.volumes()) {
       SlotUse user = each.user();
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
@@ -378,14 +380,14 @@ final class VolumeRecordFold {
               .orElse(record);
       put(
           record
-              .withHistory(source.dataSince(), source.lastBackup())
+              .withDataHistory(source.dataSince(), source.lastBackup())
               .with(VolumeRecord.Content.of(CopyState.FILLED))
               .with(user)
               .withCurrentSince(index)
               .withOwner(source.owner()));
       boolean followsMove =
-          data().of(user.service()).stream()
-              .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrent(old, user));
+          data().recordsOf(user.service()).stream()
+              .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrentCopy(old, user));
       updateHomes(
           homes -> homes.withSlotReturned(user, each.volume(), event.host(), index, followsMove));
       acceptLoss(user.service(), other -> other.slot() == user.slot());
@@ -393,12 +395,13 @@ final class VolumeRecordFold {
   }
 
   private void acceptLoss(String service, Predicate<SlotUse> filter) {
-    for (VolumeRecord record : data().of(service)) {
+    for (VolumeRecord record : data().recordsOf(service)) {
       put(
           record.mapUsers(
               user ->
                   user.service().equals(service) && filter.test(user)
-                      ? user.withLoss(data().isCurrent(record, user) ? Loss.NONE : Loss.ACCEPTED)
+                      ? user.withLoss(
+                          data().isCurrentCopy(record, user) ? Loss.NONE : Loss.ACCEPTED)
                       : user));
     }
   }
@@ -410,7 +413,7 @@ final class VolumeRecordFold {
 
   /** Removes a deleted guest job from the users of other services' volumes. */
   private void removeGuestJob(LocalData dataBefore, String service) {
-    for (VolumeRecord record : data().of(service)) {
+    for (VolumeRecord record : data().recordsOf(service)) {
       List<SlotUse> others =
           record.users().stream()
               .filter(
@@ -431,7 +434,7 @@ final class VolumeRecordFold {
       data().all().stream()
           .filter(
               record ->
-                  data().isOfRemovedHost(record)
+                  data().isGlobalOnLeftHost(record)
                       || record.services().stream()
                           .allMatch(name -> view.serviceNamed(name).isEmpty()))
           .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())

@@ -96,7 +96,7 @@ public record VolumeRecords(
                   SlotUse.Loss.NONE);
           if (!home.isNamed() // isNamed: declared by a label, but not used yet
               && LocalVolumes.isVolumeName(home.volume())
-              && record.users().stream().noneMatch(user::sameAs)) {
+              && record.users().stream().noneMatch(user::isSameMount)) {
             all = all.with(record.with(user));
           }
         }

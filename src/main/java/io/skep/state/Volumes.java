@@ -64,7 +64,7 @@ public record Volumes(
   public List<VolumeId> forceRemoved() {
     return all.size() == names.size()
         ? List.of()
-        : all.keySet().stream().filter(id -> !get(id).orElseThrow().listed()).toList();
+        : all.keySet().stream().filter(id -> !get(id).orElseThrow().holdsItsName()).toList();
   }
 
   /** Returns the earlier, force-removed volumes that refer to the same data as this one. */
@@ -90,7 +90,7 @@ public record Volumes(
    * Returns the key under which a task's slot gets the same volume of a volume group again. Returns
    * empty for jobs and removed services, whose slots keep no volume.
    */
-  public Optional<Keeper> keeper(SwarmView view, Task task, String target) {
+  public Optional<Keeper> slotKey(SwarmView view, Task task, String target) {
     NodeId node = task.nodeId();
     return view.service(task.serviceId())
         .map(service -> service.value().spec())
@@ -186,7 +186,7 @@ public record Volumes(
             : before.with(after, logged.index(), changesDesired);
     return new Volumes(
             others.all.plus(id, entry),
-            after.listed() ? others.names.plus(after.name(), id) : others.names,
+            after.holdsItsName() ? others.names.plus(after.name(), id) : others.names,
             volumes.users)
         .storeIn(view, logged);
   }

@@ -47,7 +47,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private boolean renewing;
   private boolean renewAgain;
   private int failures;
-  private final PolicyRequests requests = new PolicyRequests();
+  private final PolicyRequests pollSchedule = new PolicyRequests();
 
   /** True in large swarms: wait for the next poll after an announcement, to spread the load. */
   private boolean staggersPolls;
@@ -123,7 +123,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         .onMessage(PollTick.class, tick -> onPollTick())
         .onMessage(
             PolicyAnnounced.class,
-            it -> requests.announce(it.fingerprint()) && !staggersPolls ? fetchPolicy() : this)
+            it -> pollSchedule.announce(it.fingerprint()) && !staggersPolls ? fetchPolicy() : this)
         .onMessage(PolicyFetched.class, this::onPolicyFetched)
         .onMessage(SetPollInterval.class, this::setPollInterval)
         .onMessage(ApplyPolicy.class, this::applyPolicy)
@@ -168,7 +168,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         && !credentials.isValidAt(clock.instant())) {
       return renew();
     }
-    return requests.isDue() ? fetchPolicy() : this;
+    return pollSchedule.tickAndCheckDue() ? fetchPolicy() : this;
   }
 
   private Behavior<Message> renew() {
@@ -245,15 +245,15 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   }
 
   private Behavior<Message> onPolicyFetched(PolicyFetched answer) {
-    requests.recordFetched(answer.fingerprint());
+    pollSchedule.recordFetched(answer.fingerprint());
     if (renewing || answer.policy().requiresRenewal(credentials)) {
-      requests.invalidate();
+      pollSchedule.invalidate();
     }
     return applyPolicy(new ApplyPolicy(answer.policy()));
   }
 
   private Behavior<Message> fetchPolicy() {
-    String fingerprint = requests.announced();
+    String fingerprint = pollSchedule.announced();
     getContext()
         .pipeToSelf(
             renewalClient.policy(credentials.roster().index()),

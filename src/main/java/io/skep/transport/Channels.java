@@ -25,13 +25,13 @@ final class Channels {
   static final class Unsupported extends IOException {}
 
   private final SSLContext tls;
-  private final Predicate<Identity> allowed;
+  private final Predicate<Identity> allowedPeers;
   private final Duration connectTimeout;
   private final Map<InetSocketAddress, Long> refusedAtNanos = new ConcurrentHashMap<>();
 
-  Channels(SSLContext tls, Predicate<Identity> allowed, Duration connectTimeout) {
+  Channels(SSLContext tls, Predicate<Identity> allowedPeers, Duration connectTimeout) {
     this.tls = tls;
-    this.allowed = allowed;
+    this.allowedPeers = allowedPeers;
     this.connectTimeout = connectTimeout;
   }
 
@@ -49,7 +49,7 @@ final class Channels {
     try {
       connect(tcp, to, timeout.compareTo(connectTimeout) < 0 ? timeout : connectTimeout);
       tcp.setSoTimeout(ControlSocket.millis(timeout));
-      ControlSocket socket = ControlSocket.connect(tcp, tls, allowed);
+      ControlSocket socket = ControlSocket.connect(tcp, tls, allowedPeers);
       if (!socket.isChannel()) {
         refusedAtNanos.put(to, System.nanoTime());
         socket.tls().shutdownOutput();

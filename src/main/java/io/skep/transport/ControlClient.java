@@ -77,7 +77,7 @@ public final class ControlClient {
         new ChannelCalls(
             new Channels(
                 credentials.context(managers),
-                credentials.unlessBlocked(managers),
+                credentials.unlessRemoved(managers),
                 settings.connectTimeout()),
             credentials::revision,
             settings);
@@ -187,7 +187,7 @@ public final class ControlClient {
     return viaChannelOrHttp(
         calls -> calls.session(to, path, timeout, actor),
         () ->
-            webSocket(to, path, FrameStream.of(actor))
+            webSocket(to, path, FrameStream.webSocketFlow(actor))
                 .first()
                 .thenCompose(
                     response ->
@@ -198,11 +198,11 @@ public final class ControlClient {
 
   /** Connects to the other node that presents this ticket at a manager's {@link Relay}. Blocks. */
   Socket relay(Ticket ticket) throws IOException {
-    return takeOver(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
+    return openRawSocket(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
   }
 
   /** Calls a route that then hands over its raw TCP connection, and returns that. Blocks. */
-  public KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
+  public KeyedSocket openRawSocket(InetSocketAddress to, String path) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();
     }

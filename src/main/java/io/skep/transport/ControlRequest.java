@@ -101,14 +101,14 @@ public final class ControlRequest {
   }
 
   /** Discards the body, so that the connection can be reused. */
-  public void discard() {
+  public void discardBody() {
     http.discardEntityBytes(materializer);
   }
 
   /** Turns the connection into a node agent's session, which ends as in {@link #upgrade}. */
-  public HttpResponse session(SessionActor<?> actor) {
+  public HttpResponse upgradeToSession(SessionActor<?> actor) {
     if (!connection.socket().isChannel()) {
-      return upgrade(FrameStream.of(actor));
+      return upgrade(FrameStream.webSocketFlow(actor));
     }
     connection.continueWith(
         socket -> {
@@ -119,7 +119,7 @@ public final class ControlRequest {
   }
 
   /** Passes the raw TCP connection to the consumer after the response, then closes it. */
-  public HttpResponse handOver(Consumer<KeyedSocket> consumer) {
+  public HttpResponse switchToRawSocket(Consumer<KeyedSocket> consumer) {
     if (!connection.socket().isChannel()) {
       return ControlJson.error(400, "expected a channel");
     }

@@ -22,17 +22,17 @@ import org.slf4j.LoggerFactory;
 final class ControlRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ControlRequestHandler.class);
 
-  private final Predicate<Identity> allowed;
+  private final Predicate<Identity> allowedPeers;
   private final ControlRoutes routes;
   private final ControlSettings settings;
   private final Materializer materializer;
 
   ControlRequestHandler(
-      Predicate<Identity> allowed,
+      Predicate<Identity> allowedPeers,
       ControlRoutes routes,
       ControlSettings settings,
       Materializer materializer) {
-    this.allowed = allowed;
+    this.allowedPeers = allowedPeers;
     this.routes = routes;
     this.settings = settings;
     this.materializer = materializer;
@@ -72,7 +72,7 @@ final class ControlRequestHandler {
 
   /** The peer's current role in the swarm, which may be lower than the role in its certificate. */
   private Optional<Identity> withCurrentRole(Identity certified) {
-    return Stream.of(certified, certified.asWorker()).filter(allowed).findFirst();
+    return Stream.of(certified, certified.asWorker()).filter(allowedPeers).findFirst();
   }
 
   private static Caller caller(

@@ -48,7 +48,7 @@ final class ControlSocket implements MessageChannel {
 
   private ControlSocket(Socket tcp, SSLSocket tls, Predicate<Identity> allowed) throws IOException {
     tcp.setTcpNoDelay(true);
-    tls.setEnabledProtocols(new String[] {Credentials.PROTOCOL});
+    tls.setEnabledProtocols(new String[] {Credentials.TLS_VERSION});
     tls.startHandshake();
     this.tcp = tcp;
     this.tls = tls;
@@ -177,7 +177,7 @@ final class ControlSocket implements MessageChannel {
   }
 
   @Override
-  public void finish() {
+  public void endOutput() {
     closeQuietly(tcp::shutdownOutput);
   }
 

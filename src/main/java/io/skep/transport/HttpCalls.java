@@ -28,23 +28,23 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Sends requests and opens streams and WebSockets to a manager's control port with Pekko HTTP. */
 final class HttpCalls {
-  private static final LoggingAdapter QUIET = NoLogging.getInstance();
+  private static final LoggingAdapter NO_LOGGING = NoLogging.getInstance();
 
   private final Http http;
   private final Materializer materializer;
   private final ConnectionPoolSettings pool;
   private final SSLContext tls;
-  private final LongSupplier revision;
+  private final LongSupplier credentialsRevision;
   private final boolean pooled;
   private volatile Context context;
 
   /** The TLS context for a revision of the credentials. Pekko pools connections by context. */
-  private record Context(long revision, HttpsConnectionContext https) {}
+  private record Context(long credentialsRevision, HttpsConnectionContext https) {}
 
   HttpCalls(
       ClassicActorSystemProvider system,
       SSLContext tls,
-      LongSupplier revision,
+      LongSupplier credentialsRevision,
       boolean pooled,
       ControlSettings settings) {
     this.pooled = pooled;
@@ -52,8 +52,8 @@ final class HttpCalls {
     this.materializer = SystemMaterializer.get(system).materializer();
     this.pool = Timeouts.pool(system, settings);
     this.tls = tls;
-    this.revision = revision;
-    this.context = contextOf(revision.getAsLong());
+    this.credentialsRevision = credentialsRevision;
+    this.context = contextOf(credentialsRevision.getAsLong());
   }
 
   CompletionStage<HttpResponse> send(InetSocketAddress to, HttpRequest request) {
@@ -61,7 +61,7 @@ final class HttpCalls {
       return stream(to, request);
     }
     return http.singleRequest(
-        request.withUri(absolute("https", to, request)), https(), pool, QUIET);
+        request.withUri(absolute("https", to, request)), https(), pool, NO_LOGGING);
   }
 
   CompletionStage<HttpResponse> stream(InetSocketAddress to, HttpRequest request) {
@@ -85,7 +85,7 @@ final class HttpCalls {
         https(),
         Optional.empty(),
         pool.getConnectionSettings(),
-        QUIET,
+        NO_LOGGING,
         materializer);
   }
 
@@ -94,9 +94,9 @@ final class HttpCalls {
   }
 
   private HttpsConnectionContext https() {
-    long currentRevision = revision.getAsLong();
+    long currentRevision = credentialsRevision.getAsLong();
     Context cached = context;
-    if (cached.revision() != currentRevision) {
+    if (cached.credentialsRevision() != currentRevision) {
       cached = contextOf(currentRevision);
       context = cached;
     }

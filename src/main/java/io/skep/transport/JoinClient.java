@@ -49,7 +49,7 @@ public final class JoinClient {
   }
 
   /** What this machine sends to join. {@code control} is the host and port of its control port. */
-  public record Applicant(
+  public record JoinData(
       String token,
       @Nullable String availability,
       @Nullable String address,
@@ -79,7 +79,7 @@ public final class JoinClient {
   }
 
   /** Starts to join. {@code remotes} are managers' addresses; the default port is 2377. */
-  public Attempt<JoinedNode> start(Applicant applicant, List<String> remotes) {
+  public Attempt<JoinedNode> start(JoinData applicant, List<String> remotes) {
     return start(
         applicant.token(),
         remotes,
@@ -184,7 +184,7 @@ public final class JoinClient {
   }
 
   private CompletionStage<JoinedNode> requestCertificate(
-      Applicant applicant, JoinToken token, InetSocketAddress manager, String root) {
+      JoinData applicant, JoinToken token, InetSocketAddress manager, String root) {
     CertificateRequest request = CertificateRequest.create(random);
     NodeJoinRequest body =
         new NodeJoinRequest(

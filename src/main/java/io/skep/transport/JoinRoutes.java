@@ -50,21 +50,22 @@ public final class JoinRoutes {
   public static ControlRoutes of(JoinService joinService, ControlClient client) {
     JoinRoutes routes = new JoinRoutes(joinService, client);
     return ControlRoutes.none()
-        .with("GET", CA_PATH, Access.ANYONE, routes::root)
+        .with("GET", CA_PATH, Access.ANYONE, routes::rootCertificate)
         .with("POST", JOIN_PATH, Access.ANYONE, routes::join)
         .with("POST", REJOIN_PATH, Access.ANYONE, routes::rejoin)
         .with("POST", RENEW_PATH, Access.MEMBER, routes::renew)
-        .with("GET", POLICY_PATH, Access.MEMBER, routes::policy)
+        .with("GET", POLICY_PATH, Access.MEMBER, routes::certificatePolicy)
         .with("GET", MANAGERS_PATH, Access.MEMBER, routes::managers);
   }
 
-  private CompletionStage<HttpResponse> root(ControlRequest request) {
-    request.discard();
-    return CompletableFuture.completedFuture(HttpResponse.create().withEntity(joinService.root()));
+  private CompletionStage<HttpResponse> rootCertificate(ControlRequest request) {
+    request.discardBody();
+    return CompletableFuture.completedFuture(
+        HttpResponse.create().withEntity(joinService.rootCertificate()));
   }
 
-  private CompletionStage<HttpResponse> policy(ControlRequest request) {
-    request.discard();
+  private CompletionStage<HttpResponse> certificatePolicy(ControlRequest request) {
+    request.discardBody();
     return CompletableFuture.completedFuture(
         ControlJson.ok(joinService.policy(request.identity().node(), knownIndex(request))));
   }
@@ -79,7 +80,7 @@ public final class JoinRoutes {
   }
 
   private CompletionStage<HttpResponse> managers(ControlRequest request) {
-    request.discard();
+    request.discardBody();
     return CompletableFuture.completedFuture(
         ControlJson.ok(joinService.managers().toArray(ManagerAddress[]::new)));
   }
@@ -91,9 +92,9 @@ public final class JoinRoutes {
         .thenCompose(
             payload ->
                 switch (joinService.leader()) {
-                  case LeaderInfo.Here leader ->
+                  case LeaderInfo.ThisNode leader ->
                       joinService.renew(node, payload).thenApply(ControlJson::ok);
-                  case LeaderInfo.At other ->
+                  case LeaderInfo.OtherNode other ->
                       CompletableFuture.failedFuture(
                           new ControlException(MISDIRECTED_REQUEST, "this manager does not lead"));
                   case LeaderInfo.Unknown nobody -> unavailable();
@@ -118,17 +119,17 @@ public final class JoinRoutes {
       Q payload,
       BiFunction<Q, String, CompletionStage<A>> handler) {
     return switch (joinService.leader()) {
-      case LeaderInfo.Here leader ->
+      case LeaderInfo.ThisNode leader ->
           handler.apply(payload, clientAddress(request)).thenApply(ControlJson::ok);
-      case LeaderInfo.At other when request.header(FORWARDED_FOR_HEADER).isEmpty() ->
+      case LeaderInfo.OtherNode other when request.header(FORWARDED_FOR_HEADER).isEmpty() ->
           forward(other, path, payload, clientAddress(request));
-      case LeaderInfo.At other -> unavailable();
+      case LeaderInfo.OtherNode other -> unavailable();
       case LeaderInfo.Unknown nobody -> unavailable();
     };
   }
 
   private CompletionStage<HttpResponse> forward(
-      LeaderInfo.At leader, String path, Object payload, String clientAddress) {
+      LeaderInfo.OtherNode leader, String path, Object payload, String clientAddress) {
     return client
         .exchange(
             leader.address(),

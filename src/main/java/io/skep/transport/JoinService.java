@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface JoinService {
   /** PEM of the root certificate, byte for byte as it was hashed for the current join tokens. */
-  String root();
+  String rootCertificate();
 
   List<ManagerAddress> managers();
 

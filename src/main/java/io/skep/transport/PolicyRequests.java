@@ -39,7 +39,7 @@ final class PolicyRequests {
   }
 
   /** Counts a timer tick, and returns whether the node should poll now. */
-  boolean isDue() {
+  boolean tickAndCheckDue() {
     return announced == null || !announced.equals(fetched) || ++skippedTicks >= MAX_SKIPPED_TICKS;
   }
 }

@@ -68,7 +68,8 @@ public final class Relay {
             Access.MEMBER,
             request ->
                 CompletableFuture.completedFuture(
-                    request.handOver(keyed -> serve(request.parameter("id"), keyed.socket()))));
+                    request.switchToRawSocket(
+                        connection -> serve(request.parameter("id"), connection.socket()))));
   }
 
   /**

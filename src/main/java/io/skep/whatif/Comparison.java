@@ -6,6 +6,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.spec.node.Resources;
 import io.skep.state.Slot;
 import io.skep.state.Versioned;
+import io.skep.whatif.NodeWaits.Wait;
 import io.skep.whatif.PeakReservations.Reserved;
 import io.skep.whatif.PlacementHistory.Interval;
 import io.skep.whatif.Report.Fidelity;
@@ -14,7 +15,6 @@ import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Totals;
 import io.skep.whatif.Report.Waiting;
 import io.skep.whatif.Shortages.Shortage;
-import io.skep.whatif.Waits.Wait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,9 +35,9 @@ final class Comparison {
 
   private final RunStatistics baseline;
   private final RunStatistics alternative;
-  private final Names names;
+  private final ReportNames names;
 
-  Comparison(RunStatistics baseline, RunStatistics alternative, Names names) {
+  Comparison(RunStatistics baseline, RunStatistics alternative, ReportNames names) {
     this.baseline = baseline;
     this.alternative = alternative;
     this.names = names;
@@ -48,8 +48,8 @@ final class Comparison {
     long all = 0;
     long same = 0;
     for (Slot slot : slots()) {
-      List<NodeId> baselineNodes = placed(baseline, slot);
-      List<NodeId> alternativeNodes = placed(alternative, slot);
+      List<NodeId> baselineNodes = chosenNodes(baseline, slot);
+      List<NodeId> alternativeNodes = chosenNodes(alternative, slot);
       all += Math.max(baselineNodes.size(), alternativeNodes.size());
       for (int i = 0; i < Math.min(baselineNodes.size(), alternativeNodes.size()); i++) {
         same += baselineNodes.get(i).equals(alternativeNodes.get(i)) ? 1 : 0;
@@ -66,8 +66,11 @@ final class Comparison {
     return all;
   }
 
-  private static List<NodeId> placed(RunStatistics run, Slot slot) {
-    return run.placements().of(slot).stream().filter(Interval::placed).map(Interval::node).toList();
+  private static List<NodeId> chosenNodes(RunStatistics run, Slot slot) {
+    return run.placements().of(slot).stream()
+        .filter(Interval::placedInPeriod)
+        .map(Interval::node)
+        .toList();
   }
 
   Totals baselineTotals() {
@@ -83,10 +86,10 @@ final class Comparison {
         run.finalView().nodes().size(),
         run.placements().all().values().stream()
             .flatMap(List::stream)
-            .filter(Interval::placed)
+            .filter(Interval::placedInPeriod)
             .count(),
         seconds(sum(run.waits().all().values().stream().map(Wait::length).toList())),
-        run.waits().all().values().stream().filter(Wait::open).count(),
+        run.waits().all().values().stream().filter(Wait::stillWaiting).count(),
         seconds(
             sum(
                 run.shortages().services().stream()
@@ -145,14 +148,14 @@ final class Comparison {
     for (Slot slot : slots) {
       Wait before = baseline.waits().of(slot);
       Wait after = alternative.waits().of(slot);
-      if (after.open() || isSignificant(after.length().minus(before.length()))) {
+      if (after.stillWaiting() || isSignificant(after.length().minus(before.length()))) {
         waits.add(
             new Waiting(
                 names.slot(slot),
                 seconds(before.length()),
                 seconds(after.length()),
                 after.equals(Wait.NONE) ? before.reason() : after.reason(),
-                after.open()));
+                after.stillWaiting()));
       }
     }
     waits.sort(Comparator.comparing(Waiting::task));

@@ -45,7 +45,7 @@ final class PassProgress {
   /** Reports that the pass has reached this time in the recorded period. */
   void reached(Instant now) {
     long percent = Math.clamp(Duration.between(start, now).toMillis() * 100 / periodMillis, 0, 100);
-    progress.reached((pass * 100 + (int) percent) / passCount);
+    progress.onProgress((pass * 100 + (int) percent) / passCount);
   }
 
   Limits limits() {

@@ -37,8 +37,8 @@ final class PeakReservations implements RunStatistics.TaskListener {
   @Override
   public void changed(
       SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now) {
-    NodeId oldNode = node(before);
-    NodeId newNode = node(after);
+    NodeId oldNode = occupiedNode(before);
+    NodeId newNode = occupiedNode(after);
     if (before != null && oldNode != null && newNode == null) {
       current.merge(oldNode, of(before), Reserved::minus);
     } else if (after != null && newNode != null && oldNode == null) {
@@ -46,7 +46,7 @@ final class PeakReservations implements RunStatistics.TaskListener {
     }
   }
 
-  private static @Nullable NodeId node(@Nullable Task task) {
+  private static @Nullable NodeId occupiedNode(@Nullable Task task) {
     return task != null
             && task.state().compareTo(TaskState.ASSIGNED) >= 0
             && !task.state().isTerminal()

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Collects, for a what-if report, on which node the newest task of each slot was, and when. */
 final class PlacementHistory implements RunStatistics.TaskListener {
   /** A task's time on a node, until it ends or is told to stop. */
-  record Interval(NodeId node, Instant from, Instant until, boolean placed) {}
+  record Interval(NodeId node, Instant from, Instant until, boolean placedInPeriod) {}
 
-  private record OpenInterval(TaskId task, NodeId node, Instant from, boolean placed) {}
+  private record OpenInterval(TaskId task, NodeId node, Instant from, boolean placedInPeriod) {}
 
   private final Map<Slot, List<Interval>> intervals = new HashMap<>();
   private final Map<Slot, OpenInterval> open = new HashMap<>();
@@ -58,7 +58,7 @@ final class PlacementHistory implements RunStatistics.TaskListener {
     if (closed != null) {
       intervals
           .computeIfAbsent(slot, first -> new ArrayList<>())
-          .add(new Interval(closed.node(), closed.from(), now, closed.placed()));
+          .add(new Interval(closed.node(), closed.from(), now, closed.placedInPeriod()));
     }
   }
 

@@ -43,7 +43,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
   private final Map<ServiceId, Map<Phase, List<Duration>>> durationsByService = new HashMap<>();
   private final Map<Phase, List<Duration>> allDurations = new EnumMap<>(Phase.class);
   private final LogTimes times;
-  private @Nullable LoggedEvent event;
+  private @Nullable LoggedEvent currentEvent;
 
   RecordedLifecycles(SwarmView view, Instant start, LogTimes times) {
     this.times = times;
@@ -65,8 +65,8 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
   }
 
   @Override
-  public void onEvent(SwarmView earlier, SwarmView after, LoggedEvent next) {
-    event = next;
+  public void onEvent(SwarmView viewBefore, SwarmView after, LoggedEvent next) {
+    currentEvent = next;
     if (next.recorded().event() instanceof TaskCreated task) {
       TaskId id = new TaskId(next.id());
       Slot slot = Slot.of(task);
@@ -83,34 +83,37 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
           .recordDecision(
               decision, round == null ? next.recorded().meta().time() : times.placementTime(round));
     }
-    phases.follow(after, next);
+    phases.onEvent(after, next);
   }
 
-  private void onPhaseChange(TaskId id, @Nullable PhaseEntry left, @Nullable PhaseEntry entered) {
-    if (left == null || event == null) {
+  private void onPhaseChange(
+      TaskId id, @Nullable PhaseEntry previous, @Nullable PhaseEntry entered) {
+    if (previous == null || currentEvent == null) {
       return;
     }
-    TaskStatus report = reported(event);
-    Instant now = event.recorded().meta().time();
+    TaskStatus report = reportedStatus(currentEvent);
+    Instant now = currentEvent.recorded().meta().time();
     boolean hasEnded = report != null && entered == null && isTerminal(report);
-    Span span = new Span(left.at(), now, report != null, hasEnded ? report : null);
-    lifecycle(id).add(left.phase(), span);
+    Span span = new Span(previous.enteredAt(), now, report != null, hasEnded ? report : null);
+    lifecycle(id).add(previous.phase(), span);
     if (report == null) {
       return;
     }
-    if (left.phase() == Phase.PREPARING && entered != null && entered.phase() == Phase.RUNNING) {
+    if (previous.phase() == Phase.PREPARING
+        && entered != null
+        && entered.phase() == Phase.RUNNING) {
       lifecycle(id)
           .add(Phase.STARTING, new Span(now, now, true, null)); // One report skipped STARTING.
     }
-    if (!hasEnded || left.phase() == Phase.STOPPING) {
+    if (!hasEnded || previous.phase() == Phase.STOPPING) {
       ServiceId service = services.get(id);
       if (service != null) {
         durationsByService
             .computeIfAbsent(service, first -> new EnumMap<>(Phase.class))
-            .computeIfAbsent(left.phase(), first -> new ArrayList<>())
+            .computeIfAbsent(previous.phase(), first -> new ArrayList<>())
             .add(span.length());
       }
-      allDurations.computeIfAbsent(left.phase(), first -> new ArrayList<>()).add(span.length());
+      allDurations.computeIfAbsent(previous.phase(), first -> new ArrayList<>()).add(span.length());
     }
   }
 
@@ -118,9 +121,9 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
     return status.state() != null && status.state().isTerminal();
   }
 
-  private static @Nullable TaskStatus reported(LoggedEvent event) {
-    return event.recorded().event() instanceof TaskStatusChanged changed
-            && event.recorded().meta().principal().kind().equals("node")
+  private static @Nullable TaskStatus reportedStatus(LoggedEvent currentEvent) {
+    return currentEvent.recorded().event() instanceof TaskStatusChanged changed
+            && currentEvent.recorded().meta().principal().kind().equals("node")
         ? changed.status()
         : null;
   }
@@ -134,7 +137,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
         .currentPhases()
         .forEach(
             (id, entered) -> {
-              Span known = new Span(entered.at(), end, false, null);
+              Span known = new Span(entered.enteredAt(), end, false, null);
               Span expected =
                   entered.phase() == Phase.RUNNING && predecessors.containsKey(id)
                       ? predecessors.get(id).runUntilExit().orElse(known)
@@ -143,7 +146,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
                   .add(
                       entered.phase(),
                       expected.length().compareTo(known.length()) > 0
-                          ? expected.startingAt(entered.at())
+                          ? expected.startingAt(entered.enteredAt())
                           : known);
             });
     Map<ServiceId, List<TaskLifecycle>> byService = new HashMap<>();
@@ -175,7 +178,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
   }
 
   /** Returns the lifecycle of the slot's n-th created task, counted from 0. */
-  Optional<TaskLifecycle> created(Slot slot, int number) {
+  Optional<TaskLifecycle> nthCreated(Slot slot, int number) {
     List<TaskLifecycle> all = createdBySlot.getOrDefault(slot, List.of());
     return number < all.size() ? Optional.of(all.get(number)) : Optional.empty();
   }

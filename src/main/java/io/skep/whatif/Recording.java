@@ -11,7 +11,7 @@ import java.util.List;
  */
 record Recording(
     List<ReplayInput> inputs, RecordedLifecycles lifecycles, RunStatistics statistics) {
-  static Recording of(RecordedPeriod period, Names names, PassProgress progress) {
+  static Recording of(RecordedPeriod period, ReportNames names, PassProgress progress) {
     List<ReplayInput> inputs = new ArrayList<>();
     LogTimes times = new LogTimes(period.view().index(), period.start());
     RecordedLifecycles lifecycles = new RecordedLifecycles(period.view(), period.start(), times);
@@ -22,10 +22,10 @@ record Recording(
       SwarmView after = before.apply(event);
       progress.countEvent(event.recorded().meta().time());
       progress.reached(event.recorded().meta().time());
-      LoggedEvent ordered = times.adjust(event);
-      lifecycles.onEvent(before, after, ordered);
+      LoggedEvent withOrderedTime = times.adjust(event);
+      lifecycles.onEvent(before, after, withOrderedTime);
       statistics.onEvent(before, after, event);
-      ReplayInput.of(before, ordered).ifPresent(inputs::add);
+      ReplayInput.of(before, withOrderedTime).ifPresent(inputs::add);
       before = after;
     }
     lifecycles.end(period.end());

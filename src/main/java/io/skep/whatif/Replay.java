@@ -10,7 +10,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.ConstraintEnforcer;
 import io.skep.orchestrator.DryRunSwarm;
-import io.skep.orchestrator.InstantImages;
+import io.skep.orchestrator.InstantImageTransfers;
 import io.skep.orchestrator.ServicePlanner;
 import io.skep.orchestrator.TaskReaper;
 import io.skep.scheduler.Scheduler;
@@ -56,7 +56,7 @@ final class Replay {
   private Replay(
       RecordedPeriod recorded,
       RecordedLifecycles lifecycles,
-      Set<ServiceId> changed,
+      Set<ServiceId> changedServices,
       RunStatistics statistics,
       PassProgress progress) {
     SwarmView view = recorded.view();
@@ -64,38 +64,41 @@ final class Replay {
     this.statistics = statistics;
     this.progress = progress;
     this.timeline = new Timeline(recorded.start());
-    this.swarm = new DryRunSwarm(view, this::follow);
+    this.swarm = new DryRunSwarm(view, this::onEvent);
     this.agents = new ReplayedAgents(swarm, timeline, lifecycles);
     this.volumes = new ReplayedVolumes(swarm);
     this.scheduler = Scheduler.of(view);
     ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), progress.limits());
-    this.services = new ReplayedPlanner<>(planner, swarm, timeline, agents, this::wake);
-    this.images = new ReplayedPlanner<>(new InstantImages(), swarm, timeline, agents, this::wake);
+    this.services = new ReplayedPlanner<>(planner, swarm, timeline, agents, this::planSoon);
+    this.images =
+        new ReplayedPlanner<>(new InstantImageTransfers(), swarm, timeline, agents, this::planSoon);
     this.reaper =
         new ReplayedPlanner<>(
-            new TaskReaper(progress.limits()), swarm, timeline, agents, this::wake);
+            new TaskReaper(progress.limits()), swarm, timeline, agents, this::planSoon);
     this.nodes =
-        new ReplayedPlanner<>(new ConstraintEnforcer(), swarm, timeline, agents, this::wake);
-    ChangedSchedules cron = new ChangedSchedules(new CronPlanner(progress.limits()), changed);
-    this.schedules = new ReplayedPlanner<>(cron, swarm, timeline, agents, this::wake);
+        new ReplayedPlanner<>(new ConstraintEnforcer(), swarm, timeline, agents, this::planSoon);
+    ChangedSchedules cron =
+        new ChangedSchedules(new CronPlanner(progress.limits()), changedServices);
+    this.schedules = new ReplayedPlanner<>(cron, swarm, timeline, agents, this::planSoon);
     this.automation = new ReplayedAutomation(swarm, timeline, progress.limits());
   }
 
   /**
    * Replays a period with these external events, in order, and returns its statistics.
    *
-   * @param changed the services whose spec differs from the recording
+   * @param changedServices the services whose spec differs from the recording
    * @param names receives the names of all services and nodes that appear
    */
   static RunStatistics run(
       RecordedPeriod recorded,
       List<ReplayInput> inputs,
-      Set<ServiceId> changed,
+      Set<ServiceId> changedServices,
       RecordedLifecycles lifecycles,
-      Names names,
+      ReportNames names,
       PassProgress progress) {
     RunStatistics statistics = new RunStatistics(recorded.view(), recorded.start(), names);
-    new Replay(recorded, lifecycles, changed, statistics, progress).run(inputs, recorded.end());
+    new Replay(recorded, lifecycles, changedServices, statistics, progress)
+        .run(inputs, recorded.end());
     statistics.end(recorded.end());
     return statistics;
   }
@@ -103,7 +106,7 @@ final class Replay {
   private void run(List<ReplayInput> inputs, Instant end) {
     agents.begin();
     scheduleInputs(inputs, end);
-    wake();
+    planSoon();
     scheduleSoon();
     while (timeline.runNext(end)) {
       progress.reached(timeline.instant());
@@ -125,7 +128,7 @@ final class Replay {
 
   private void applyInput(ReplayInput input) {
     LoggedEvent event = input.event();
-    Automatic.Kind kind = input.automation();
+    Automatic.Kind kind = input.automationKind();
     if (kind == null) {
       swarm.append(event.persistenceId(), event.recorded().event(), event.recorded().meta());
     } else {
@@ -133,26 +136,26 @@ final class Replay {
     }
   }
 
-  private void follow(SwarmView before, SwarmView after, LoggedEvent event) {
+  private void onEvent(SwarmView before, SwarmView after, LoggedEvent event) {
     progress.countEvent(timeline.instant());
     statistics.onEvent(before, after, event);
-    agents.follow(after, event);
-    services.follow(before, after, event);
-    images.follow(before, after, event);
-    reaper.follow(before, after, event);
-    nodes.follow(before, after, event);
-    schedules.follow(before, after, event);
-    volumes.follow(before, after, event);
+    agents.onEvent(after, event);
+    services.onEvent(before, after, event);
+    images.onEvent(before, after, event);
+    reaper.onEvent(before, after, event);
+    nodes.onEvent(before, after, event);
+    schedules.onEvent(before, after, event);
+    volumes.onEvent(before, after, event);
     if (event.recorded().event() instanceof TaskCreated) {
       TaskId id = new TaskId(event.id());
       hiddenFromScheduler.add(id);
       timeline.at(agents.schedulingTime(id), () -> revealToScheduler(id));
     } else if (event.kind() != EntityKind.TASK
         || !hiddenFromScheduler.contains(new TaskId(event.id()))) {
-      scheduler.follow(after, List.of(event));
+      scheduler.applyEvents(after, List.of(event));
       scheduleSoon();
     }
-    wake();
+    planSoon();
   }
 
   private void revealToScheduler(TaskId id) {
@@ -161,7 +164,7 @@ final class Replay {
     scheduleSoon();
   }
 
-  private void wake() {
+  private void planSoon() {
     if (!isPlanningQueued) {
       isPlanningQueued = true;
       timeline.after(REACTION_DELAY, this::plan);
@@ -191,7 +194,7 @@ final class Replay {
     isRoundQueued = false;
     swarm.execute(scheduler.place(timeline.instant()), timeline.instant());
     scheduler
-        .wakeAt()
+        .nextDeadline()
         .filter(schedulerWakeTimes::add)
         .ifPresent(at -> timeline.at(at, this::runSchedulingRound));
   }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A recorded event that a what-if replay takes as given, because it came from outside the swarm's
- * own logic: from a user or a node ({@code automation} is null), or from automation.
+ * own logic: from a user or a node ({@code automationKind} is null), or from automation.
  */
-record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automation) {
+record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automationKind) {
   /** Identifies automatic updates in old logs, which lack {@link ServiceUpdated#automatic}. */
   private static final Map<Principal, Automatic.Kind> KIND_BY_PRINCIPAL =
       Map.of(
@@ -57,9 +57,9 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automation) {
 
   private static Automatic.@Nullable Kind automation(
       SwarmView before, LoggedEvent event, ServiceUpdated updated) {
-    Automatic mark = updated.automatic();
-    if (mark != null) {
-      return mark.kind();
+    Automatic automatic = updated.automatic();
+    if (automatic != null) {
+      return automatic.kind();
     }
     boolean rebalances =
         before
@@ -75,7 +75,8 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automation) {
     return !before.equals(after)
         && after
             .label(RebalanceLabel.LABEL)
-            .filter(moves -> before.withLabel(RebalanceLabel.LABEL, moves).equals(after))
+            .filter(
+                slotsToMove -> before.withLabel(RebalanceLabel.LABEL, slotsToMove).equals(after))
             .isPresent();
   }
 }

@@ -71,13 +71,13 @@ final class ReplayedAgents {
     phases.begin(swarm.view(), timeline.instant());
   }
 
-  void follow(SwarmView after, LoggedEvent event) {
+  void onEvent(SwarmView after, LoggedEvent event) {
     if (event.recorded().event() instanceof TaskCreated task) {
       Slot slot = Slot.of(task);
       tasks.put(new TaskId(event.id()), new ReplayedTask(lifecycleFor(task)));
       nextPositions.put(slot, recordedPosition(task) + 1);
     }
-    phases.follow(after, event);
+    phases.onEvent(after, event);
   }
 
   /**
@@ -89,7 +89,7 @@ final class ReplayedAgents {
         ? switch (to.command()) {
           case TaskCommand.CreateTask create ->
               recordedTimeOrNow(lifecycleFor(create.task()).createdAt());
-          case TaskCommand.DesireTaskState desire ->
+          case TaskCommand.SetDesiredState desire ->
               recordedTimeOrNow(lifecycle(to.id()).desiredAt(desire.desired()));
           default -> timeline.instant();
         }
@@ -111,7 +111,7 @@ final class ReplayedAgents {
   private TaskLifecycle lifecycleFor(TaskCreated task) {
     Slot slot = Slot.of(task);
     return lifecycles
-        .created(slot, recordedPosition(task))
+        .nthCreated(slot, recordedPosition(task))
         .orElseGet(() -> lifecycles.expected(slot));
   }
 
@@ -123,7 +123,7 @@ final class ReplayedAgents {
     Slot slot = Slot.of(task);
     int next = nextPositions.getOrDefault(slot, 0);
     for (int position = next; ; position++) {
-      TaskLifecycle lifecycle = lifecycles.created(slot, position).orElse(null);
+      TaskLifecycle lifecycle = lifecycles.nthCreated(slot, position).orElse(null);
       Instant at = lifecycle == null ? null : lifecycle.createdAt();
       if (lifecycle == null || at == null || !isInSync(at, timeline.instant())) {
         return next;
@@ -189,8 +189,8 @@ final class ReplayedAgents {
         .map(
             end ->
                 new Span(
-                    entered.at(),
-                    entered.at().plus(Collections.max(List.of(minDuration, end.length()))),
+                    entered.enteredAt(),
+                    entered.enteredAt().plus(Collections.max(List.of(minDuration, end.length()))),
                     true,
                     end.end()))
         .orElse(recorded);
@@ -198,16 +198,16 @@ final class ReplayedAgents {
 
   /** Returns when the phase ends; empty if the task keeps running. */
   private Optional<Instant> phaseEnd(TaskId id, PhaseEntry entered, @Nullable Span span) {
-    boolean inSync = span != null && isInSync(span.from(), entered.at());
+    boolean inSync = span != null && isInSync(span.from(), entered.enteredAt());
     if (span != null && span.endedByReport()) {
-      return Optional.of(inSync ? span.until() : entered.at().plus(span.length()));
+      return Optional.of(inSync ? span.until() : entered.enteredAt().plus(span.length()));
     }
     Versioned<Task> task = swarm.view().tasks().get(id);
     if (task == null || entered.phase() == Phase.RUNNING) {
       return Optional.empty();
     }
     Duration median = lifecycles.medianDuration(task.value().serviceId(), entered.phase());
-    Instant due = entered.at().plus(median);
+    Instant due = entered.enteredAt().plus(median);
     return Optional.of(span != null && inSync && due.isBefore(span.until()) ? span.until() : due);
   }
 

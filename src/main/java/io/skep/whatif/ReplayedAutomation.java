@@ -122,13 +122,18 @@ final class ReplayedAutomation {
 
   /** An update that was not recorded as automatic is replayed as an ordinary update. */
   private List<ServiceEvent> events(
-      ServiceId id, Service service, ServiceSpec spec, @Nullable Automatic mark) {
-    if (mark == null) {
+      ServiceId id, Service service, ServiceSpec spec, @Nullable Automatic automatic) {
+    if (automatic == null) {
       return List.of(new ServiceUpdated(spec, service.registryAuth(), null));
     }
     var change =
         new ChangeAutomatically(
-            mark.kind(), spec, service.revision(), swarm.view().index(), "as recorded", mark.due());
+            automatic.kind(),
+            spec,
+            service.revision(),
+            swarm.view().index(),
+            "as recorded",
+            automatic.due());
     return new ServiceDecider(id.value()).decide(service, change)
             instanceof Decision.Accepted<ServiceEvent> accepted
         ? accepted.events()

@@ -47,7 +47,7 @@ final class ReplayedPlanner<K extends Comparable<K>> {
     due.addAll(planner.allKeys(swarm.view()));
   }
 
-  void follow(SwarmView before, SwarmView after, LoggedEvent event) {
+  void onEvent(SwarmView before, SwarmView after, LoggedEvent event) {
     due.addAll(planner.affectedKeys(before, after, event));
   }
 
@@ -65,10 +65,10 @@ final class ReplayedPlanner<K extends Comparable<K>> {
       inFlight.add(key);
       List<PlannedCommand> creating =
           plan.commands().stream().filter(PlannedCommand::creates).toList();
-      List<PlannedCommand> rest =
-          plan.commands().stream().filter(order -> !order.creates()).toList();
+      List<PlannedCommand> others =
+          plan.commands().stream().filter(command -> !command.creates()).toList();
       long before = swarm.view().index();
-      execute(creating, () -> execute(rest, () -> onExecuted(key, before)));
+      execute(creating, () -> execute(others, () -> onExecuted(key, before)));
     } else if (plan.wakeAt() != null) {
       wakeAt(key, plan.wakeAt().plusMillis(1));
     }
@@ -77,9 +77,9 @@ final class ReplayedPlanner<K extends Comparable<K>> {
   /** Executes each command at its due time, and runs {@code then} after the last one. */
   private void execute(List<PlannedCommand> commands, Runnable then) {
     Instant last = timeline.instant();
-    for (PlannedCommand order : commands) {
-      Instant at = agents.executionTime(order);
-      timeline.at(at, () -> swarm.execute(order, planner.name(), timeline.instant()));
+    for (PlannedCommand command : commands) {
+      Instant at = agents.executionTime(command);
+      timeline.at(at, () -> swarm.execute(command, planner.name(), timeline.instant()));
       last = at.isAfter(last) ? at : last;
     }
     timeline.at(last, then);

@@ -31,27 +31,27 @@ import java.util.function.Consumer;
  */
 final class ReplayedVolumes {
   private final DryRunSwarm swarm;
-  private final SortedSet<VolumeId> due = new TreeSet<>();
+  private final SortedSet<VolumeId> changedVolumes = new TreeSet<>();
 
   ReplayedVolumes(DryRunSwarm swarm) {
     this.swarm = swarm;
-    due.addAll(swarm.view().shared().volumes().all().keySet());
+    changedVolumes.addAll(swarm.view().shared().volumes().all().keySet());
   }
 
-  void follow(SwarmView before, SwarmView after, LoggedEvent event) {
+  void onEvent(SwarmView before, SwarmView after, LoggedEvent event) {
     if (event.kind() == EntityKind.TASK) {
       TaskId id = new TaskId(event.id());
       after
           .task(id)
           .or(() -> before.task(id))
-          .ifPresent(task -> task.value().volumes().forEach(each -> due.add(each.id())));
+          .ifPresent(task -> task.value().volumes().forEach(each -> changedVolumes.add(each.id())));
     }
   }
 
   /** Attaches and detaches the volumes whose tasks have changed. */
   void updateAttachments(Instant now) {
     Meta meta = new Meta(now, Principal.system("volumes"), Cause.event(swarm.view().index()));
-    for (VolumeId id : due) {
+    for (VolumeId id : changedVolumes) {
       List<TaskId> users = swarm.view().shared().volumes().usersOf(id).stream().sorted().toList();
       Consumer<VolumeEvent> append =
           event -> swarm.append(EntityKind.VOLUME.persistenceId(id.value()), event, meta);
@@ -62,7 +62,7 @@ final class ReplayedVolumes {
       users.forEach(
           task -> volume(id).flatMap(volume -> grant(id, volume, task)).ifPresent(append));
     }
-    due.clear();
+    changedVolumes.clear();
   }
 
   private Optional<Volume> volume(VolumeId id) {
@@ -81,7 +81,7 @@ final class ReplayedVolumes {
         task.volumes().stream()
             .filter(each -> each.id().equals(id) && !each.source().equals(volume.name()))
             .findFirst()
-            .flatMap(each -> view.shared().volumes().keeper(view, task, each.target()))
+            .flatMap(each -> view.shared().volumes().slotKey(view, task, each.target()))
             .orElse(null);
     return view.node(node)
         .flatMap(each -> Volumes.host(node, each.value(), volume))

@@ -2,7 +2,7 @@ package io.skep.whatif;
 
 import io.skep.entity.task.Task;
 import io.skep.model.EntityKind;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.orchestrator.DryRunSwarm;
@@ -35,15 +35,15 @@ final class RunStatistics implements DryRunSwarm.Listener {
   }
 
   private final PlacementHistory placements;
-  private final Waits waits = new Waits();
+  private final NodeWaits waits = new NodeWaits();
   private final Shortages shortages = new Shortages();
   private final PeakReservations reservations = new PeakReservations();
   private final List<TaskListener> listeners;
-  private final Names names;
+  private final ReportNames names;
   private SwarmView finalView;
 
   /** Starts with the tasks of a view. Adds each service and node name to {@code names}. */
-  RunStatistics(SwarmView view, Instant start, Names names) {
+  RunStatistics(SwarmView view, Instant start, ReportNames names) {
     this.names = names;
     this.finalView = view;
     this.placements = new PlacementHistory(view.index());
@@ -58,7 +58,7 @@ final class RunStatistics implements DryRunSwarm.Listener {
 
   /** A replay omits one-off ({@code skep run}) tasks, so they would show as differences. */
   private static boolean isOneOff(SwarmView view, TaskId id) {
-    return view.task(id).filter(task -> OneOff.isOneOff(task.value().serviceId())).isPresent();
+    return view.task(id).filter(task -> OneOffNames.isOneOff(task.value().serviceId())).isPresent();
   }
 
   private static @Nullable Task task(SwarmView view, TaskId id) {
@@ -93,7 +93,7 @@ final class RunStatistics implements DryRunSwarm.Listener {
     return placements;
   }
 
-  Waits waits() {
+  NodeWaits waits() {
     return waits;
   }
 

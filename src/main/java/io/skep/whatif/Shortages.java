@@ -26,14 +26,14 @@ final class Shortages implements RunStatistics.TaskListener {
     static final Shortage NONE = new Shortage(Duration.ZERO, 0);
   }
 
-  private static final class Count {
+  private static final class ServiceCounts {
     long running;
     long desired;
     @Nullable Instant shortSince;
     Shortage total = Shortage.NONE;
   }
 
-  private final Map<ServiceId, Count> counts = new HashMap<>();
+  private final Map<ServiceId, ServiceCounts> counts = new HashMap<>();
 
   @Override
   public void changed(
@@ -42,14 +42,14 @@ final class Shortages implements RunStatistics.TaskListener {
     if (task == null) {
       return;
     }
-    Count count = count(task.serviceId());
+    ServiceCounts count = count(task.serviceId());
     count.running += (isRunning(after) ? 1 : 0) - (isRunning(before) ? 1 : 0);
     count.desired += (isReplica(after) ? 1 : 0) - (isReplica(before) ? 1 : 0);
     update(view, task.serviceId(), now);
   }
 
-  private Count count(ServiceId service) {
-    return counts.computeIfAbsent(service, first -> new Count());
+  private ServiceCounts count(ServiceId service) {
+    return counts.computeIfAbsent(service, first -> new ServiceCounts());
   }
 
   /** Whether the task should be running and is not a job's task. */
@@ -63,7 +63,7 @@ final class Shortages implements RunStatistics.TaskListener {
 
   /** Compares a service's running tasks with its current spec. */
   void update(SwarmView view, ServiceId service, Instant now) {
-    Count count = count(service);
+    ServiceCounts count = count(service);
     long missing = desiredCount(view.services().get(service), count) - count.running;
     if (missing <= 0) {
       close(count, now);
@@ -73,7 +73,7 @@ final class Shortages implements RunStatistics.TaskListener {
     count.total = new Shortage(count.total.length(), Math.max(count.total.maxMissing(), missing));
   }
 
-  private static long desiredCount(@Nullable Versioned<Service> service, Count count) {
+  private static long desiredCount(@Nullable Versioned<Service> service, ServiceCounts count) {
     if (service != null && service.value().isStopped()) {
       return 0;
     }
@@ -89,7 +89,7 @@ final class Shortages implements RunStatistics.TaskListener {
     return replicas == null ? 1 : replicas;
   }
 
-  private static void close(Count count, Instant now) {
+  private static void close(ServiceCounts count, Instant now) {
     if (count.shortSince != null) {
       Duration length = count.total.length().plus(Duration.between(count.shortSince, now));
       count.total = new Shortage(length, count.total.maxMissing());
@@ -103,7 +103,7 @@ final class Shortages implements RunStatistics.TaskListener {
   }
 
   Shortage of(ServiceId service) {
-    Count count = counts.get(service);
+    ServiceCounts count = counts.get(service);
     return count == null ? Shortage.NONE : count.total;
   }
 

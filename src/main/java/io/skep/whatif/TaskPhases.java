@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports when a task enters or leaves a {@link Phase}: preparing, starting, running, stopping. */
 final class TaskPhases {
-  record PhaseEntry(Phase phase, Instant at) {}
+  record PhaseEntry(Phase phase, Instant enteredAt) {}
 
   interface Listener {
     /** Called when a task leaves a phase, enters one, or both. */
@@ -34,7 +34,7 @@ final class TaskPhases {
     new TreeSet<>(view.tasks().keySet()).forEach(id -> update(view, id, now));
   }
 
-  void follow(SwarmView after, LoggedEvent event) {
+  void onEvent(SwarmView after, LoggedEvent event) {
     Instant now = event.recorded().meta().time();
     if (event.kind() == EntityKind.TASK) {
       update(after, new TaskId(event.id()), now);

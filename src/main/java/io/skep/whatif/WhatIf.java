@@ -22,7 +22,7 @@ public final class WhatIf {
 
   public interface Progress {
     /** Called often with the percentage done. May throw to abort the analysis. */
-    void reached(int percent);
+    void onProgress(int percent);
   }
 
   /**
@@ -30,9 +30,9 @@ public final class WhatIf {
    * more events than {@link Limit#WHAT_IF_EVENTS}, or a replay twice as many.
    */
   public static Report analyze(
-      RecordedPeriod period, Changes changes, Limits limits, Progress progress) {
+      RecordedPeriod period, WhatIfChanges changes, Limits limits, Progress progress) {
     int passes = changes.isEmpty() ? 2 : 3;
-    Names names = new Names();
+    ReportNames names = new ReportNames();
     // The literals are the number of the pass, and the multiple of the event limit that it may use.
     PassProgress readProgress = new PassProgress(progress, 0, passes, period, limits, 1);
     Recording recording = Recording.of(period, names, readProgress);

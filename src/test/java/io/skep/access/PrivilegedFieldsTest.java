@@ -134,7 +134,7 @@ final class PrivilegedFieldsTest {
       case NodeSpec node ->
           RequiredActions.toChange(new NodeSpec(null, null, "worker", null), node);
       case ExecConfig exec ->
-          RequiredActions.toEnter(
+          RequiredActions.toExec(
               null,
               new TaskSpec(null, null, null, null, null, null, null, null, 0, null),
               Map.of(),

@@ -27,7 +27,7 @@ final class RequiredActionsTest {
   }
 
   private static List<Action> toEnter(ServiceSpec spec) {
-    return RequiredActions.toEnter(spec, spec.taskTemplate(), TEAM, false, OBJECTS);
+    return RequiredActions.toExec(spec, spec.taskTemplate(), TEAM, false, OBJECTS);
   }
 
   @Test

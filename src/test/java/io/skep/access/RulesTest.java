@@ -50,20 +50,21 @@ final class RulesTest {
         "read:host"
       })
   void aRuleThatCanNeverMatchIsNamed(String rule) {
-    assertThat(UselessRules.checkRoleRule(Rule.parse(rule)).orElseThrow())
+    assertThat(UnmatchableRules.checkRoleRule(Rule.parse(rule)).orElseThrow())
         .contains(rule, "can never match", "expected");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {TEAM, "*:*:team=a", "read:history:team=a", "use:volume:name=a_*"})
   void aRuleThatCanMatchIsKept(String rule) {
-    assertThat(UselessRules.checkRoleRule(Rule.parse(rule))).isEmpty();
+    assertThat(UnmatchableRules.checkRoleRule(Rule.parse(rule))).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"read:service, true", "delete:volume, true", "delete:node, false", "*:*, false"})
   void onlyChangesOfTheSwarmCanBeProtected(String rule, boolean useless) {
-    assertThat(UselessRules.checkProtectionRule(Rule.parse(rule)).isPresent()).isEqualTo(useless);
+    assertThat(UnmatchableRules.checkProtectionRule(Rule.parse(rule)).isPresent())
+        .isEqualTo(useless);
   }
 
   @Test

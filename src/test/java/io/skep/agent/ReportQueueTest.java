@@ -20,8 +20,8 @@ final class ReportQueueTest {
   @Test
   void heldReportsGoWithTheNextOtherInTheirOrder() {
     ReportQueue queue = new ReportQueue(2, 0);
-    queue.hold(report(TaskState.ACCEPTED));
-    queue.hold(report(TaskState.PREPARING));
+    queue.addDeferred(report(TaskState.ACCEPTED));
+    queue.addDeferred(report(TaskState.PREPARING));
     assertThat(queue.currentBatch()).isEmpty();
     queue.add(report(TaskState.REJECTED));
     assertThat(queue.currentBatch())
@@ -35,7 +35,7 @@ final class ReportQueueTest {
     ReportQueue queue = new ReportQueue(10, 0);
     queue.add(report(TaskState.READY));
     queue.currentBatch();
-    queue.hold(report(TaskState.STARTING));
+    queue.addDeferred(report(TaskState.STARTING));
     queue.acknowledge(queue.batchNumber());
     assertThat(queue.currentBatch()).isEmpty();
     queue.markAllDue();

@@ -302,7 +302,7 @@ public final class SteppedAgent {
     AssignedTask task = record.task();
     return switch (TaskPlan.next(task.desired(), record.state())) {
       case TaskPlan.Idle rest -> List.of();
-      case TaskPlan.Enter enter -> enter(record, enter);
+      case TaskPlan.EnterState enter -> enter(record, enter);
       case TaskPlan.Prepare prepare -> create(record);
       case TaskPlan.Start start -> start(record);
       case TaskPlan.Inspect look -> result(record, work.inspect(task, record.status()));
@@ -348,7 +348,7 @@ public final class SteppedAgent {
         && !record.task().desired().isAfter(TaskState.COMPLETE);
   }
 
-  private List<TaskStatus> enter(TaskRecord record, TaskPlan.Enter enter) {
+  private List<TaskStatus> enter(TaskRecord record, TaskPlan.EnterState enter) {
     AssignedTask task = record.task();
     Optional<String> refusal = TaskValidation.validate(task);
     due.add(task.id());
@@ -376,7 +376,7 @@ public final class SteppedAgent {
     }
     for (TaskReport report : fresh) {
       if (report.isTransient(after.task().desired())) {
-        link.hold(report);
+        link.queueReport(report);
       } else {
         link.report(report);
       }

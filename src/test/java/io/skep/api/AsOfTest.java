@@ -75,7 +75,7 @@ final class AsOfTest extends ApiBench {
     change("DELETE", "/services/gone", "");
     change("POST", "/services/create", SPEC.formatted("web", "a:1"));
     long horizon = List.copyOf(shown.keySet()).get(2);
-    ActiveSwarm swarm = world.manager().orElseThrow();
+    ActiveSwarm swarm = world.activeSwarm().orElseThrow();
     ((MemoryCommands) swarm.commands())
         .removeHistory(
             (int) horizon,
@@ -99,7 +99,7 @@ final class AsOfTest extends ApiBench {
 
   private void remember() throws IOException {
     world.settle();
-    long index = world.manager().orElseThrow().view().current().index();
+    long index = world.activeSwarm().orElseThrow().view().current().index();
     Map<String, String> answers = new LinkedHashMap<>();
     for (String path : READ) {
       answers.put(path, facade.ask("GET", path, "").body());
@@ -113,7 +113,7 @@ final class AsOfTest extends ApiBench {
   }
 
   private long version(String service) {
-    return world.manager().orElseThrow().view().current().services().values().stream()
+    return world.activeSwarm().orElseThrow().view().current().services().values().stream()
         .filter(each -> each.value().name().equals(service))
         .findFirst()
         .orElseThrow()

@@ -2,8 +2,8 @@ package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.Handler;
@@ -38,12 +38,12 @@ final class ClientLeavesTest extends ApiBench {
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
     log.write("service|s1", new ServiceCreated(Specs.service("web", 1)), Cause.command("r1", "t"));
-    Optional<Audit> audit =
-        Optional.of(new Audit(new EventHistory(log), log.view(), log::lastIndex));
+    Optional<AuditSource> audit =
+        Optional.of(new AuditSource(new EventHistory(log), log.view(), log::lastIndex));
     Router.Builder own = Router.builder();
     new StatsRoutes(world, () -> audit).addTo(own);
     new AuditRoutes(world, () -> audit, Thread::startVirtualThread).addTo(own);
-    NativeRoutes.add(own, world, KEYS_KEPT, Thread::startVirtualThread);
+    SkepApiRoutes.add(own, world, KEYS_KEPT, Thread::startVirtualThread);
     routes.include(own.build(), (method, handler) -> leaving(handler));
     super.serve(routes, local);
   }

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 final class ExplainTest extends ApiBench {
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    NativeRoutes.add(routes, world, KEYS_KEPT, Runnable::run);
+    SkepApiRoutes.add(routes, world, KEYS_KEPT, Runnable::run);
   }
 
   /** Creates the service, and returns the explanation for its only task. */
   private JsonNode explained(Specs specs) throws IOException {
-    ActiveSwarm swarm = world.manager().orElseThrow();
+    ActiveSwarm swarm = world.activeSwarm().orElseThrow();
     ServiceId id = new ServiceId("service-of-the-test");
     Meta meta =
         new Meta(Instant.now(), Principal.system("test"), Cause.command("create", "a test"));
@@ -62,13 +62,13 @@ final class ExplainTest extends ApiBench {
   @Test
   void thePlanOfADrainListsTheServicesOfTheNodeAndChangesNothing() throws IOException {
     String node = explained(Specs.replicated("web", 1)).at("/decision/node").asText();
-    long index = world.manager().orElseThrow().view().current().index();
+    long index = world.activeSwarm().orElseThrow().view().current().index();
     JsonNode plan =
         new ObjectMapper().readTree(client.get("/skep/v1/nodes/" + node + "/drain-plan").body());
     assertThat(plan.at("/services/0/service/name").asText()).isEqualTo("web");
     assertThat(plan.at("/services/0/moves/0/action").asText()).isEqualTo("stop");
     assertThat(plan.at("/services/0/tasks/0/action").asText()).isEqualTo("wait");
-    assertThat(world.manager().orElseThrow().view().current().index()).isEqualTo(index);
+    assertThat(world.activeSwarm().orElseThrow().view().current().index()).isEqualTo(index);
     assertThat(client.get("/skep/v1/nodes/nowhere/drain-plan").status()).isEqualTo(404);
   }
 
@@ -86,7 +86,7 @@ final class ExplainTest extends ApiBench {
    */
   @Test
   void aDrainedNodeIsCalledSo() throws IOException {
-    ActiveSwarm swarm = world.manager().orElseThrow();
+    ActiveSwarm swarm = world.activeSwarm().orElseThrow();
     Meta meta = new Meta(Instant.now(), Principal.system("test"), Cause.command("drain", "a test"));
     swarm
         .commands()

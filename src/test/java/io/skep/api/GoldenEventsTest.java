@@ -52,7 +52,7 @@ final class GoldenEventsTest {
                 })) {
       engine.does(GoldenWireTest::withoutNetworks);
       Replay replay = new Replay(facade, world, WireDifferences.read());
-      world.node().ifPresent(node -> replay.learnNode(recording.firstNode(), node.value()));
+      world.localNodeId().ifPresent(node -> replay.learnNode(recording.firstNode(), node.value()));
       replay.run(recording);
     }
     List<String> theirs =

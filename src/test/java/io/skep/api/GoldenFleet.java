@@ -46,11 +46,11 @@ final class GoldenFleet {
   }
 
   private ActiveSwarm swarm() {
-    return world.manager().orElseThrow();
+    return world.activeSwarm().orElseThrow();
   }
 
   private Optional<Node> node(NodeId id) {
-    return world.manager().flatMap(in -> in.view().current().node(id)).map(Versioned::value);
+    return world.activeSwarm().flatMap(in -> in.view().current().node(id)).map(Versioned::value);
   }
 
   Optional<ManagerStatus> managerStatus(NodeId id) {
@@ -76,7 +76,7 @@ final class GoldenFleet {
   NodeId join(String hostname, String address, String token) {
     NodeId id = new NodeId(swarm().ids().next());
     var cluster = Objects.requireNonNull(swarm().view().current().cluster()).value();
-    boolean manages = swarm().secrets().decrypt(cluster.managerToken()).equals(token);
+    boolean manages = swarm().secretBox().decrypt(cluster.managerToken()).equals(token);
     order(
         id,
         new JoinNode(
@@ -103,7 +103,7 @@ final class GoldenFleet {
 
   /** Gives each node the role in its spec, and elects a leader. */
   void settle() {
-    if (world.manager().isEmpty()) {
+    if (world.activeSwarm().isEmpty()) {
       return;
     }
     swarm()

@@ -112,7 +112,7 @@ final class GoldenManagers {
     }
     for (Placements.Waiting waiting : found.waiting()) {
       TaskStatus status = status(TaskState.PENDING, "pending task scheduling", waiting.error());
-      commands.task(waiting.task(), new TaskCommand.SettleTaskStatus(status), meta);
+      commands.task(waiting.task(), new TaskCommand.SetTaskStatus(status), meta);
     }
   }
 

@@ -45,11 +45,11 @@ final class GoldenMember implements SwarmLifecycle {
   }
 
   @Override
-  public Optional<ActiveSwarm> manager() {
+  public Optional<ActiveSwarm> activeSwarm() {
     NodeId self = node;
     return self == null || fleet.managerStatus(self).isEmpty()
         ? Optional.empty()
-        : fleet.world().manager();
+        : fleet.world().activeSwarm();
   }
 
   @Override

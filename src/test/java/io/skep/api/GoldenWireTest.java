@@ -94,7 +94,7 @@ final class GoldenWireTest {
       engine.does(GoldenWireTest::withoutNetworks);
       Replay replay = new Replay(facade, world, known);
       Recording recording = Recording.read(name);
-      world.node().ifPresent(node -> replay.learnNode(recording.firstNode(), node.value()));
+      world.localNodeId().ifPresent(node -> replay.learnNode(recording.firstNode(), node.value()));
       for (String mismatch : replay.run(recording)) {
         mismatches.append(mismatch).append('\n');
       }

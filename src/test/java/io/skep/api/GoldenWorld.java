@@ -95,7 +95,7 @@ final class GoldenWorld implements SwarmLifecycle {
   }
 
   @Override
-  public boolean isReopening() {
+  public boolean isRestarting() {
     return reopening;
   }
 
@@ -159,7 +159,7 @@ final class GoldenWorld implements SwarmLifecycle {
   /** Gives every container the same address; the engine is no real one either. */
   @Override
   public Optional<ContainerAttachments> attachments() {
-    return manager().map(GoldenWorld::attachments);
+    return activeSwarm().map(GoldenWorld::attachments);
   }
 
   private static ContainerAttachments attachments(ActiveSwarm swarm) {
@@ -178,7 +178,7 @@ final class GoldenWorld implements SwarmLifecycle {
           @Nullable String address) {
         SwarmView view = swarm.view().current();
         NetworkId id = NetworkRoutes.find(view, network).id();
-        OverlayNetwork overlay = NetworkFeed.network(view, id).orElseThrow();
+        OverlayNetwork overlay = NetworkFeed.overlayNetwork(view, id).orElseThrow();
         return CompletableFuture.completedFuture(
             new Allocation(
                 new OverlayAttachment(overlay, "10.0.2.7/24"),
@@ -199,7 +199,7 @@ final class GoldenWorld implements SwarmLifecycle {
 
   /** Always returns the same object for the same swarm, as the daemon does. */
   @Override
-  public synchronized Optional<ActiveSwarm> manager() {
+  public synchronized Optional<ActiveSwarm> activeSwarm() {
     Era now = locked ? null : era;
     if (now == null) {
       return Optional.empty();
@@ -237,7 +237,7 @@ final class GoldenWorld implements SwarmLifecycle {
   @Override
   public CompletionStage<NodeId> init(SwarmInit request, Meta meta) {
     NodeId node = begin(request, meta);
-    manager().ifPresent(swarm -> listeners.forEach(newcomers -> newcomers.accept(swarm)));
+    activeSwarm().ifPresent(swarm -> listeners.forEach(newcomers -> newcomers.accept(swarm)));
     return CompletableFuture.completedFuture(node);
   }
 

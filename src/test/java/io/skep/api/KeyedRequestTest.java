@@ -57,7 +57,7 @@ final class KeyedRequestTest extends ApiBench {
   }
 
   private ActiveSwarm swarm() {
-    return world.manager().orElseThrow();
+    return world.activeSwarm().orElseThrow();
   }
 
   @Test
@@ -128,8 +128,8 @@ final class KeyedRequestTest extends ApiBench {
   private void begin(String key, String body) {
     BeginRequest begin =
         new BeginRequest(
-            swarm().secrets().seal(hash("POST " + PATH + "?\n" + body)), Instant.EPOCH);
-    swarm().commands().request(hash(key), begin, meta(key));
+            swarm().secretBox().seal(hash("POST " + PATH + "?\n" + body)), Instant.EPOCH);
+    swarm().commands().idempotentRequest(hash(key), begin, meta(key));
   }
 
   private static Meta meta(String key) {

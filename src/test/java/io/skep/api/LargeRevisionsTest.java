@@ -19,7 +19,7 @@ final class LargeRevisionsTest extends ApiBench {
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    NativeRoutes.add(routes, world, KEYS_KEPT, Thread::startVirtualThread);
+    SkepApiRoutes.add(routes, world, KEYS_KEPT, Thread::startVirtualThread);
     super.serve(routes, local);
   }
 
@@ -29,7 +29,7 @@ final class LargeRevisionsTest extends ApiBench {
     assertThat(get(REVISIONS, false).path("revisions").size()).isOne();
     assertThat(get(HISTORY, false).size()).isOne();
     for (int revision = 2; revision <= 7; revision++) {
-      var services = world.manager().orElseThrow().view().current().services();
+      var services = world.activeSwarm().orElseThrow().view().current().services();
       post("/services/web/update?version=" + services.values().iterator().next().index(), revision);
     }
 

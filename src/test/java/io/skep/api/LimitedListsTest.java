@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.access.Rights;
 import io.skep.access.Rule;
 import io.skep.api.domain.DomainRoutes;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.Handler;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
@@ -30,7 +30,7 @@ final class LimitedListsTest extends ApiBench {
   void serve(Router.Builder routes, EngineProxy local) {
     Router.Builder all = Router.builder();
     NetworkRoutes.add(all, local, world);
-    new DomainRoutes(new Gate(world)).addTo(all);
+    new DomainRoutes(new ManagerGate(world)).addTo(all);
     super.serve(all, local);
     routes.include(all.build(), (method, handler) -> limited(handler));
   }
@@ -51,7 +51,7 @@ final class LimitedListsTest extends ApiBench {
     post(
         "/nodes/" + node.path("ID").asText() + "/update?version=" + node.at("/Version/Index"),
         node.path("Spec").toString().replace("\"Labels\":{", "'Labels':{'team':'a'"));
-    String past = "?asOf=" + world.manager().orElseThrow().view().current().index();
+    String past = "?asOf=" + world.activeSwarm().orElseThrow().view().current().index();
 
     List<String> lists =
         Files.readAllLines(ROUTES).stream()

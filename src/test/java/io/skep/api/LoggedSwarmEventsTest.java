@@ -86,7 +86,7 @@ final class LoggedSwarmEventsTest {
   void whoListensBeforeThereIsASwarmHearsOfTheOneThatComes() {
     SinkQueueWithCancel<SwarmEvent> following = follow(EVER);
     GoldenWireTest.found(world);
-    String node = world.node().orElseThrow().value();
+    String node = world.localNodeId().orElseThrow().value();
 
     assertThat(next(following)).isEqualTo("node create " + node);
     create("s1", T1);
@@ -97,13 +97,13 @@ final class LoggedSwarmEventsTest {
   @Test
   void whoListensHearsOfTheNextSwarmToo() {
     GoldenWireTest.found(world);
-    String first = world.node().orElseThrow().value();
+    String first = world.localNodeId().orElseThrow().value();
     SinkQueueWithCancel<SwarmEvent> following = follow(EVER);
     assertThat(next(following)).isEqualTo("node create " + first);
 
     world.leaveNow();
     GoldenWireTest.found(world);
-    String second = world.node().orElseThrow().value();
+    String second = world.localNodeId().orElseThrow().value();
 
     assertThat(second).isNotEqualTo(first);
     assertThat(next(following)).isEqualTo("node create " + second);
@@ -121,7 +121,7 @@ final class LoggedSwarmEventsTest {
   }
 
   private SinkQueueWithCancel<SwarmEvent> follow(Optional<Instant> since) {
-    return events.following(since).runWith(Sink.queue(), ACTORS.system());
+    return events.follow(since).runWith(Sink.queue(), ACTORS.system());
   }
 
   /** Returns the next event, without those for the default networks. */
@@ -143,7 +143,7 @@ final class LoggedSwarmEventsTest {
 
   private void create(String id, Instant time) {
     world
-        .manager()
+        .activeSwarm()
         .orElseThrow()
         .commands()
         .service(new ServiceId(id), new CreateService(Specs.service("of-" + id, 1)), meta(time));
@@ -151,7 +151,7 @@ final class LoggedSwarmEventsTest {
 
   private void remove(String id) {
     world
-        .manager()
+        .activeSwarm()
         .orElseThrow()
         .commands()
         .service(new ServiceId(id), new RemoveService(), meta(T3));

@@ -35,7 +35,7 @@ final class MemoryCommands extends InMemoryCommands implements SwarmHistory {
   }
 
   @Override
-  public List<LoggedEvent> after(long index, int limit) {
+  public List<LoggedEvent> eventsAfter(long index, int limit) {
     return left().stream().filter(event -> event.index() > index).limit(limit).toList();
   }
 
@@ -47,7 +47,8 @@ final class MemoryCommands extends InMemoryCommands implements SwarmHistory {
   synchronized void removeHistory(int until, Meta meta) {
     SwarmView then = SwarmView.empty().applyAll(log().subList(0, until));
     var _ =
-        history(new HistoryRemoved(until, meta.time(), 0, 1, DerivedStates.extract(then)), meta);
+        recordRetention(
+            new HistoryRemoved(until, meta.time(), 0, 1, DerivedStates.extract(then)), meta);
     horizon = until;
   }
 
@@ -60,7 +61,7 @@ final class MemoryCommands extends InMemoryCommands implements SwarmHistory {
   }
 
   @Override
-  public CompletionStage<CommandResult> refusal(
+  public CompletionStage<CommandResult> recordRefusal(
       String requestId, CommandRefused refusal, Meta meta) {
     refused(refusal);
     return CompletableFuture.completedFuture(new CommandResult.Done(true));

@@ -60,7 +60,7 @@ final class MetricsTest extends ApiBench {
               new Managers.Manager("m3", "c:1", false, Reachability.REACHABLE));
       return manages
           ? world
-              .manager()
+              .activeSwarm()
               .map(
                   swarm ->
                       new ManagerValues(
@@ -107,7 +107,7 @@ final class MetricsTest extends ApiBench {
                   throw new ApiException(404, "none");
                 })
             .build();
-    routes.include(metrics.timed(own), (method, handler) -> handler);
+    routes.include(metrics.withTiming(own), (method, handler) -> handler);
   }
 
   @AfterEach

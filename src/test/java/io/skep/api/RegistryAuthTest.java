@@ -110,7 +110,7 @@ final class RegistryAuthTest extends ApiBench {
   }
 
   private Versioned<Service> entry() {
-    return world.manager().orElseThrow().view().current().services().values().iterator().next();
+    return world.activeSwarm().orElseThrow().view().current().services().values().iterator().next();
   }
 
   private Service service() {
@@ -118,6 +118,6 @@ final class RegistryAuthTest extends ApiBench {
   }
 
   private String opened(@Nullable Sealed sealed) {
-    return world.manager().orElseThrow().secrets().decrypt(Objects.requireNonNull(sealed));
+    return world.activeSwarm().orElseThrow().secretBox().decrypt(Objects.requireNonNull(sealed));
   }
 }

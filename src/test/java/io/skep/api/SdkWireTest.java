@@ -8,7 +8,7 @@ import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
 import io.skep.api.network.NetworkRoutes;
-import io.skep.api.proxy.DowngradedRoutes;
+import io.skep.api.proxy.OldEngineRoutes;
 import io.skep.model.data.SparedVolumes;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -50,7 +50,7 @@ final class SdkWireTest {
             engine.address(),
             (routes, local) -> {
               NetworkRoutes.add(routes, local, world);
-              DowngradedRoutes.add(
+              OldEngineRoutes.add(
                   routes,
                   local,
                   list -> list,

@@ -203,7 +203,7 @@ final class SpecsComeBackTest extends ApiBench {
   /** Reads the state from the bytes of the log, and compares it with the response. */
   private void readsBackFromTheLog() throws IOException {
     EventSerializer form = new EventSerializer();
-    for (LoggedEvent event : world.manager().orElseThrow().history().after(0, 1000)) {
+    for (LoggedEvent event : world.activeSwarm().orElseThrow().history().eventsAfter(0, 1000)) {
       Recorded<?> written = event.recorded();
       assertThat(form.fromBinary(form.toBinary(written), form.manifest(written)))
           .isEqualTo(written);

@@ -2,7 +2,7 @@ package io.skep.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.api.audit.Audit;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
@@ -26,7 +26,8 @@ final class StatsTest extends ApiBench {
   private static final Cause COMMAND = Cause.command("r1", "test");
 
   private final MemoryLog log = new MemoryLog();
-  private volatile Audit audit = new Audit(new EventHistory(log), log.view(), log::lastIndex);
+  private volatile AuditSource audit =
+      new AuditSource(new EventHistory(log), log.view(), log::lastIndex);
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
@@ -106,8 +107,8 @@ final class StatsTest extends ApiBench {
   }
 
   private void retainFrom(int horizon) {
-    FinishedLog left = FinishedLog.retained(audit.history().after(0, 100), horizon);
-    audit = new Audit(left.history(), left.view(), left::lastIndex);
+    FinishedLog left = FinishedLog.retained(audit.history().eventsAfter(0, 100), horizon);
+    audit = new AuditSource(left.history(), left.view(), left::lastIndex);
   }
 
   private Ran command(String until) {

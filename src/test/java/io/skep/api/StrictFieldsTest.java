@@ -74,11 +74,11 @@ final class StrictFieldsTest extends ApiBench {
   }
 
   private ActiveSwarm swarm() {
-    return world.manager().orElseThrow();
+    return world.activeSwarm().orElseThrow();
   }
 
   private Meta meta() {
-    return swarm().history().after(0, 1).getFirst().recorded().meta();
+    return swarm().history().eventsAfter(0, 1).getFirst().recorded().meta();
   }
 
   /** Stores a service without the API's checks, as an earlier release did. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.network.NetworkRoutes;
@@ -31,7 +31,7 @@ final class UndoTest extends ApiBench {
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    new UndoRoutes(new Gate(world)).addTo(routes);
+    new UndoRoutes(new ManagerGate(world)).addTo(routes);
     NetworkRoutes.add(routes, local, world);
     super.serve(routes, local);
   }
@@ -231,7 +231,7 @@ final class UndoTest extends ApiBench {
   }
 
   private SwarmView view() {
-    return world.manager().orElseThrow().view().current();
+    return world.activeSwarm().orElseThrow().view().current();
   }
 
   private String update(String service) {
@@ -253,7 +253,7 @@ final class UndoTest extends ApiBench {
     long before = view().index();
     RawClient.Answer answer = facade.ask(method, target, body);
     assertThat(answer.status()).as(answer.body()).isBetween(200, 299);
-    return world.manager().orElseThrow().history().after(before, 100).stream()
+    return world.activeSwarm().orElseThrow().history().eventsAfter(before, 100).stream()
         .map(LoggedEvent::recorded)
         .map(recorded -> recorded.meta().cause())
         .map(Cause::toString)

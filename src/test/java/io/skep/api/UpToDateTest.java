@@ -65,7 +65,7 @@ final class UpToDateTest extends ApiBench {
   private void update(String constraints) throws IOException {
     long version =
         world
-            .manager()
+            .activeSwarm()
             .orElseThrow()
             .view()
             .current()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.RawClient;
 import io.skep.api.http.Router;
 import io.skep.api.proxy.EngineProxy;
@@ -27,7 +27,7 @@ final class WhatIfRoutesTest extends ApiBench {
 
   @Override
   void serve(Router.Builder routes, EngineProxy local) {
-    new WhatIfRoutes(new Gate(world), Runnable::run).addTo(routes);
+    new WhatIfRoutes(new ManagerGate(world), Runnable::run).addTo(routes);
     super.serve(routes, local);
   }
 
@@ -108,7 +108,7 @@ final class WhatIfRoutesTest extends ApiBench {
   }
 
   private long index() {
-    return world.manager().orElseThrow().view().current().index();
+    return world.activeSwarm().orElseThrow().view().current().index();
   }
 
   private RawClient.Answer post(String target, String body) throws IOException {

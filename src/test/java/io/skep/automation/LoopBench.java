@@ -62,19 +62,19 @@ final class LoopBench<Q, A> {
     take(loop.onResponse(view(), question, answer));
   }
 
-  void take(List<Step<Q>> steps) {
-    for (Step<Q> step : steps) {
+  void take(List<LoopStep<Q>> steps) {
+    for (LoopStep<Q> step : steps) {
       switch (step) {
-        case Step.Request<Q>(Q question) -> {
+        case LoopStep.Request<Q>(Q question) -> {
           asked.add(question);
           A answer = outside.apply(question);
           if (answer != null) {
             answer(question, answer);
           }
         }
-        case Step.Cancel<Q>(Q question) -> cancelled.add(question);
-        case Step.Report<Q>(AutomationProblem trouble) -> reports.add(trouble);
-        case Step.Change<Q> change -> {
+        case LoopStep.Cancel<Q>(Q question) -> cancelled.add(question);
+        case LoopStep.Report<Q>(AutomationProblem trouble) -> reports.add(trouble);
+        case LoopStep.ServiceChange<Q> change -> {
           reasons.add(change.reason());
           CommandResult result = send(change.id().value(), change.command());
           take(loop.onExecuted(view(), change, result));

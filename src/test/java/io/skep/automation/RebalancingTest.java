@@ -21,7 +21,8 @@ final class RebalancingTest {
   void approvalIsNeededExactlyWhereThePolicySaysSo(String value, boolean control, String obstacle) {
     if (control) {
       var _ =
-          bench.commands.access(new AccessEvent.AccessEnabled("", new Sealed("")), bench.meta());
+          bench.commands.changeAccess(
+              new AccessEvent.AccessEnabled("", new Sealed("")), bench.meta());
     }
     ServiceSpec spec = Specs.replicated("web", 2).build().withLabel("io.skep.approval", value);
     assertThat(obstacle(spec, true)).isEqualTo(obstacle);
@@ -42,6 +43,6 @@ final class RebalancingTest {
 
   private String obstacle(ServiceSpec spec, boolean isNamed) {
     bench.create(spec);
-    return Rebalancing.obstacle(bench.view(), new ServiceId("web"), isNamed).orElse("");
+    return Rebalancing.skipReason(bench.view(), new ServiceId("web"), isNamed).orElse("");
   }
 }

@@ -111,7 +111,7 @@ public final class BackupTarget implements FuzzTarget {
         CopiedEvent event = events.get(at);
         requireEqual(event.index(), at + 1L, "the events are in order");
         // A restore does both.
-        var _ = event.resealed(cipher, cipher);
+        var _ = event.reencrypted(cipher, cipher);
         if (event.opensTerm()) {
           var _ = TermOpened.read(event.sealed());
         }

@@ -65,13 +65,13 @@ final class JournalMoveTest {
     assertThatThrownBy(() -> move(JournalKind.CASSANDRA, JournalKind.RAFT))
         .hasMessage("--from: the journal of this swarm is raft");
     Copied copied = move(JournalKind.RAFT, JournalKind.CASSANDRA);
-    assertThat(copied.events()).isGreaterThanOrEqualTo(moment);
+    assertThat(copied.lastIndex()).isGreaterThanOrEqualTo(moment);
     assertThatThrownBy(() -> SwarmMember.back(data, raft))
         .hasMessageContaining("the journal of this swarm is cassandra");
 
     try (SwarmMember manager = SwarmMember.back(data, cassandra)) {
       assertThat(answers(manager, moment)).isEqualTo(first);
-      assertThat(root(manager, copied.events())).isEqualTo(copied.root());
+      assertThat(root(manager, copied.lastIndex())).isEqualTo(copied.root());
       SwarmRestoreTest.create(manager, "api");
       moment = manager.manager().system().view().current().index();
       first = answers(manager, moment);
@@ -82,14 +82,15 @@ final class JournalMoveTest {
       assertThat(answers(manager, moment)).isEqualTo(first);
       SwarmRestoreTest.create(manager, "db");
       assertThat(manager.get("/services")).hasSize(3);
-      assertThat(manager.manager().tree().error()).isEmpty();
+      assertThat(manager.manager().merkleTree().error()).isEmpty();
     }
   }
 
   /** Returns the root over the first events, of which there are less than a tile. */
   private static Hash root(SwarmMember manager, long events) {
     return Hash.root(
-        Hash.split(manager.manager().tree().tile(0, new TilePath(0, (int) events)).orElseThrow()));
+        Hash.split(
+            manager.manager().merkleTree().tile(0, new TilePath(0, (int) events)).orElseThrow()));
   }
 
   /** What the documentation says about a swarm with several managers. */

@@ -59,7 +59,7 @@ final class SwarmRestoreTest {
       for (int copy = 0; copy < 3; copy++) {
         long moment = random.nextLong(first, index(old) + 1);
         Path to = folder.resolve("new" + copy);
-        assertThat(restore("" + moment, to).event()).isEqualTo(moment);
+        assertThat(restore("" + moment, to).lastEventIndex()).isEqualTo(moment);
         try (SwarmMember restored = SwarmMember.back(to, settings)) {
           assertThat(answers(restored, moment))
               .as("event %d of seed %d", moment, seed)
@@ -109,7 +109,7 @@ final class SwarmRestoreTest {
       old.delete("/secrets/gone");
     }
     Path to = folder.resolve("new");
-    assertThat(restore("" + moment, to).lost()).containsExactly("secret gone");
+    assertThat(restore("" + moment, to).emptySecretsAndConfigs()).containsExactly("secret gone");
     try (SwarmMember restored = SwarmMember.back(to, settings)) {
       assertThat(restored.get("/configs/kept").at("/Spec/Data").asText()).isEqualTo("eA==");
     }
@@ -132,14 +132,15 @@ final class SwarmRestoreTest {
       services = old.get("/services?asOf=" + moment);
       old.delete("/services/web");
       try (OutputStream out = Files.newOutputStream(file)) {
-        Export export = old.manager().tree().awaitSigned(Duration.ofMinutes(1)).export();
+        Export export = old.manager().merkleTree().awaitSigned(Duration.ofMinutes(1)).export();
         for (var next = export.next(); next.isPresent(); next = export.next()) {
           out.write(next.get());
         }
       }
     }
     Path to = folder.resolve("new");
-    assertThat(restore("" + moment, file, true, to).lost()).containsExactly("secret s");
+    assertThat(restore("" + moment, file, true, to).emptySecretsAndConfigs())
+        .containsExactly("secret s");
     try (SwarmMember restored = SwarmMember.back(to, settings)) {
       assertThat(restored.get("/services?asOf=" + moment)).isEqualTo(services);
       assertThat(specs(restored.get("/services"))).isEqualTo(specs(services));
@@ -207,7 +208,7 @@ final class SwarmRestoreTest {
       for (VolumeCommand command :
           List.of(
               new VolumeCommand.CreateVolume(spec),
-              new VolumeCommand.RecordStep(0, new VolumeEvent.VolumeProvisioned(info, true)),
+              new VolumeCommand.RecordDriverCall(0, new VolumeEvent.VolumeProvisioned(info, true)),
               new VolumeCommand.RemoveVolume(false))) {
         old.manager().system().commands().volume(id, command, meta).toCompletableFuture().join();
       }

@@ -44,7 +44,7 @@ final class AgedManager {
     SwarmState state = SwarmState.read(swarm).orElseThrow();
     NodeKeys keys = NodeKeys.open(swarm);
     Path folder = JournalLocation.journalDir(swarm);
-    try (RaftJournal journal = LongLog.open(folder, state.nodeId().value(), keys.journal());
+    try (RaftJournal journal = LongLog.open(folder, state.nodeId().value(), keys.journalKey());
         ViewCheckpoints checkpoints =
             ViewCheckpoints.open(
                 folder.resolve("views"),

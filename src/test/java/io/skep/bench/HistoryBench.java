@@ -9,7 +9,7 @@ import io.skep.journal.EventLog;
 import io.skep.journal.SwarmJournal;
 import io.skep.journal.raft.LongLog;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LiveView;
 import io.skep.state.checkpoint.ViewCheckpoints;
 import java.io.IOException;
@@ -82,7 +82,7 @@ public final class HistoryBench {
         () ->
             view.at(
                 random.nextLong(1, journal.log().lastIndex()),
-                after -> history.after(after, PAGE)));
+                after -> history.eventsAfter(after, PAGE)));
   }
 
   /** Why is a task here? */
@@ -97,7 +97,7 @@ public final class HistoryBench {
                 view.current(),
                 chains.chain(view.current(), "task", tasks.next().value()),
                 index -> history.viewBefore(view, index),
-                Masking.ON));
+                SecretMasking.ON));
   }
 
   private static void measure(String what, Supplier<?> question) {

@@ -3,8 +3,8 @@ package io.skep.bench;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.eventtree.Export;
 import io.skep.audit.proof.ExportVerifier;
-import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.SignerKey;
+import io.skep.audit.proof.VerificationException;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import java.io.IOException;
@@ -30,7 +30,8 @@ public final class ProofBench {
   private ProofBench() {}
 
   /** Runs it. */
-  public static void main(String[] args) throws IOException, InterruptedException, ForgedException {
+  public static void main(String[] args)
+      throws IOException, InterruptedException, VerificationException {
     Path dir = Files.createDirectory(Path.of(args[0]));
     long events = Long.parseLong(args[1]);
     int writers = Integer.parseInt(args[2]);
@@ -46,7 +47,7 @@ public final class ProofBench {
 
   /** Writes a new log and returns the events per second. */
   private static double write(Path dir, long events, int writers, boolean withTree)
-      throws IOException, InterruptedException, ForgedException {
+      throws IOException, InterruptedException, VerificationException {
     try (RaftJournal journal = LongLog.open(dir)) {
       if (!withTree) {
         return write(journal, events, writers);
@@ -67,7 +68,7 @@ public final class ProofBench {
   }
 
   private static void export(EventTree tree, Path file)
-      throws IOException, InterruptedException, ForgedException {
+      throws IOException, InterruptedException, VerificationException {
     long begun = System.nanoTime();
     Export export = tree.awaitSigned(Duration.ofMinutes(10)).export();
     double late = seconds(begun);

@@ -224,27 +224,27 @@ final class SimulatedNodes implements AutoCloseable {
 
     /** Reports as a node does that reaches all others of its cell. */
     @Override
-    public void cell(Frame.Cell cell) {
+    public void onGossipGroup(Frame.Cell cell) {
       link.tell(
           new AgentLink.Report(new Frame.Neighbours(cell.number(), gossip, false, List.of())));
     }
 
     @Override
-    public void disconnected() {
+    public void onDisconnected() {
       lostSessions.incrementAndGet();
     }
 
     @Override
-    public void managers(Frame.Managers managers) {}
+    public void onManagers(Frame.Managers managers) {}
 
     @Override
-    public void role(String role) {}
+    public void onRole(String role) {}
 
     @Override
-    public void clocks(List<Frame.Clock> apart) {}
+    public void onSkewedClocks(List<Frame.Clock> apart) {}
 
     @Override
-    public void notReached(String why) {}
+    public void onUnreachable(String why) {}
   }
 
   /** How many entries of network updates the living workers have got. */

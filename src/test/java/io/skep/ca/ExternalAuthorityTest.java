@@ -147,9 +147,9 @@ final class ExternalAuthorityTest {
             null,
             0);
 
-    assertThat(ExternalAuthorities.urls(config, root, root)).containsExactly("https://unnamed");
-    assertThat(ExternalAuthorities.urls(config, next.certificate(), root))
+    assertThat(ExternalCaClients.urls(config, root, root)).containsExactly("https://unnamed");
+    assertThat(ExternalCaClients.urls(config, next.certificate(), root))
         .containsExactly("https://next");
-    assertThat(ExternalAuthorities.urls(null, root, root)).isEmpty();
+    assertThat(ExternalCaClients.urls(null, root, root)).isEmpty();
   }
 }

@@ -40,7 +40,7 @@ final class PayloadKeysTest {
     for (int removed = 0; removed < 40; removed++) {
       keys.destroy(List.of("secret|" + removed));
 
-      assertThat(secretCipher.open(new Sealed(Files.readString(file)))).isEqualTo(keys.export());
+      assertThat(secretCipher.decrypt(new Sealed(Files.readString(file)))).isEqualTo(keys.export());
     }
   }
 

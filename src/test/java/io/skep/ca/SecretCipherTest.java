@@ -16,43 +16,44 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SecretCipherTest {
   @Test
   void whatIsSealedOpensAlsoAfterARestart() {
-    Sealed sealed = vault("key").seal("a secret, äöü");
+    Sealed sealed = vault("key").encrypt("a secret, äöü");
 
-    assertThat(vault("key").open(sealed)).isEqualTo("a secret, äöü");
+    assertThat(vault("key").decrypt(sealed)).isEqualTo("a secret, äöü");
   }
 
   @Test
   void theSameSecretIsSealedDifferentlyEachTime() {
     SecretCipher secretCipher = vault("key");
 
-    assertThat(secretCipher.seal("x")).isNotEqualTo(secretCipher.seal("x"));
+    assertThat(secretCipher.encrypt("x")).isNotEqualTo(secretCipher.encrypt("x"));
   }
 
   @Test
   void aSealedValueDoesNotHoldItsSecret() {
-    byte[] sealed = Base64.getDecoder().decode(vault("key").seal("open sesame").base64());
+    byte[] sealed = Base64.getDecoder().decode(vault("key").encrypt("open sesame").base64());
 
     assertThat(new String(sealed, StandardCharsets.ISO_8859_1)).doesNotContain("sesame");
   }
 
   @Test
   void anotherKeyOpensNothing() {
-    Sealed sealed = vault("key").seal("x");
+    Sealed sealed = vault("key").encrypt("x");
 
-    assertThatThrownBy(() -> vault("other").open(sealed)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> vault("other").decrypt(sealed))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
   void aValueWithAnyByteChangedDoesNotOpen() {
     SecretCipher secretCipher = vault("key");
-    byte[] sealed = Base64.getDecoder().decode(secretCipher.seal("secret").base64());
+    byte[] sealed = Base64.getDecoder().decode(secretCipher.encrypt("secret").base64());
     Seeds.check(
         50,
         random -> {
           byte[] changed = sealed.clone();
           changed[random.nextInt(changed.length)] ^= (byte) random.nextInt(1, 256);
           Sealed tampered = new Sealed(Base64.getEncoder().encodeToString(changed));
-          assertThatThrownBy(() -> secretCipher.open(tampered))
+          assertThatThrownBy(() -> secretCipher.decrypt(tampered))
               .isInstanceOf(IllegalStateException.class);
         });
   }
@@ -62,7 +63,7 @@ final class SecretCipherTest {
   void whatWasNeverSealedDoesNotOpen(String text) {
     SecretCipher secretCipher = vault("key");
 
-    assertThatThrownBy(() -> secretCipher.open(new Sealed(text)))
+    assertThatThrownBy(() -> secretCipher.decrypt(new Sealed(text)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("does not open");
   }

@@ -253,8 +253,8 @@ final class EntityCommandsTest {
   void aRefusalLeavesATraceOnce() {
     CommandRefused refused = new CommandRefused("service", "web", "no");
 
-    assertThat(commands.refusal("r1", refused, Stage.meta())).succeedsWithin(LONG);
-    assertThat(commands.refusal("r1", refused, Stage.meta())).succeedsWithin(LONG);
+    assertThat(commands.recordRefusal("r1", refused, Stage.meta())).succeedsWithin(LONG);
+    assertThat(commands.recordRefusal("r1", refused, Stage.meta())).succeedsWithin(LONG);
 
     assertThat(stage.log()).hasSize(1);
     assertThat(stage.log().getFirst().persistenceId()).isEqualTo("refusal|r1");

@@ -54,7 +54,7 @@ final class RateLimitedRefusalLogTest {
   }
 
   private void refuse(String client, String service, Instant time) {
-    limit.refused(
+    limit.recordRefusal(
         new Meta(time, Principal.tcp(client), Cause.command("r", "POST /x")),
         EntityKind.SERVICE,
         service,

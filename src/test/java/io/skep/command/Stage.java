@@ -76,7 +76,7 @@ final class Stage implements AutoCloseable {
         };
     return kit.spawn(
         EntityRouter.create(
-            idle, maximumWaiting, open, new ViewStates(view, asked, _ -> false), first));
+            idle, maximumWaiting, open, new InitialEntityStates(view, asked, _ -> false), first));
   }
 
   /** Gives commands that are created from now on a router without entities, as of a new leader. */

@@ -95,8 +95,8 @@ final class SwarmClockTest {
     assertThat(log.log().getFirst().recorded().meta().clockOffset()).isNull();
     assertThat(log.last().recorded().meta().time()).isEqualTo(START.plusSeconds(5L + step));
     var entry = live.current().node(first).orElseThrow();
-    assertThat(entry.unshiftedCreatedAt(entry.value().createdAt())).isEqualTo(START);
-    assertThat(entry.unshiftedUpdatedAt(entry.value().updatedAt())).isEqualTo(START);
+    assertThat(entry.wallClockCreatedAt(entry.value().createdAt())).isEqualTo(START);
+    assertThat(entry.wallClockUpdatedAt(entry.value().updatedAt())).isEqualTo(START);
   }
 
   @Test

@@ -305,7 +305,7 @@ final class ComposeMeaningTest {
             "",
             in(DeployedStack.NONE, Map.of()));
 
-    assertThat(stack.reading().format()).isEqualTo("compose");
+    assertThat(stack.interpretation().format()).isEqualTo("compose");
     assertThat(List.of(service(stack, 0), service(stack, 1)))
         .allMatch(it -> it.findPath("Constraints").toString().equals("[\"node.hostname==b\"]"));
   }

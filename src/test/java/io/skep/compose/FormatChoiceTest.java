@@ -33,8 +33,8 @@ final class FormatChoiceTest {
       deploy: {mode: global}, mem_limit: 1g | compose | only Compose takes it
       """)
   void aNewStackIsOfComposeUnlessWrittenForSwarm(String keys, String format, String reason) {
-    assertThat(read(web(keys)).reading().format()).isEqualTo(format);
-    assertThat(read(web(keys)).reading().reason()).contains(reason);
+    assertThat(read(web(keys)).interpretation().format()).isEqualTo(format);
+    assertThat(read(web(keys)).interpretation().reason()).contains(reason);
   }
 
   @ParameterizedTest
@@ -79,7 +79,7 @@ final class FormatChoiceTest {
         web("scale: 1, tmpfs: [/run], container_name: a, privileged: true, environment: {A: '{{'}");
     ComposeStack earlier = read(model, "", deployed(read(model, "stack", DeployedStack.NONE), ""));
 
-    assertThat(earlier.reading().format()).isEqualTo("compose-0.3");
+    assertThat(earlier.interpretation().format()).isEqualTo("compose-0.3");
     assertThat(SpecJson.tree(earlier.spec().services().getFirst().spec()).toString())
         .contains("/run", "\"Aliases\":[\"web\"]", "\"A={{\"")
         .doesNotContain("io.skep", "RestartPolicy");
@@ -99,7 +99,7 @@ final class FormatChoiceTest {
     if (!declared.isEmpty()) {
       body.withObjectProperty("compose").put(FileFormat.KEY, declared);
     }
-    assertThat(ComposeStack.of("shop", body).reading().format()).isEqualTo(format);
+    assertThat(ComposeStack.of("shop", body).interpretation().format()).isEqualTo(format);
   }
 
   @Test
@@ -109,6 +109,6 @@ final class FormatChoiceTest {
   }
 
   private static String format(String model, DeployedStack deployed) {
-    return read(model, "", deployed).reading().format();
+    return read(model, "", deployed).interpretation().format();
   }
 }

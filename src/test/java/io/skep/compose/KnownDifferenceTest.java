@@ -61,7 +61,7 @@ final class KnownDifferenceTest {
     try {
       ComposeStack stack = Models.read(example.model().toString(), "compose", ON_TWO_NODES);
       warnings = Models.changes(stack);
-      harmless = stack.reading().harmlessWarnings();
+      harmless = stack.interpretation().harmlessWarnings();
     } catch (ComposeRefused refused) {
       refusals = refused.problems();
     }

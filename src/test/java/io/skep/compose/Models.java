@@ -40,7 +40,7 @@ final class Models {
   /** Returns the warnings about what a service does. */
   static List<String> changes(ComposeStack stack) {
     return stack.warnings().stream()
-        .filter(line -> !stack.reading().harmlessWarnings().contains(line))
+        .filter(line -> !stack.interpretation().harmlessWarnings().contains(line))
         .toList();
   }
 

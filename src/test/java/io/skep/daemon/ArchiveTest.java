@@ -179,7 +179,7 @@ final class ArchiveTest {
     Archive archive = Archive.open(swarms.archive, AgeKeys.secretKeys(swarms.key));
     Piece piece =
         archive.chain().stream()
-            .filter(each -> each.last() >= Long.parseLong(index))
+            .filter(each -> each.lastIndex() >= Long.parseLong(index))
             .findFirst()
             .orElseThrow();
     try (ArchiveServer server = ArchiveServer.load()) {
@@ -198,20 +198,21 @@ final class ArchiveTest {
   private void strayPiecesAreNamed() throws IOException {
     Path first = swarms.archive.resolve(swarms.pieces().getFirst().name());
     Piece real = swarms.pieces().getLast();
-    Piece stray = new Piece(real.first(), real.last(), real.time().plusSeconds(1), "00000000");
+    Piece stray =
+        new Piece(real.firstIndex(), real.lastIndex(), real.time().plusSeconds(1), "00000000");
     Path copy = Files.copy(first, swarms.archive.resolve(stray.name()));
     assertThat(swarms.offline("log").err()).contains(real.name(), stray + " has the events 1 to");
 
     Files.copy(swarms.archive.resolve(real.name()), copy, StandardCopyOption.REPLACE_EXISTING);
     assertThat(
             List.of(
-                swarms.offline("at", "" + real.last(), "true").err(),
+                swarms.offline("at", "" + real.lastIndex(), "true").err(),
                 swarms.offline("verify").err()))
         .allMatch(words -> words.contains(real.name()) && words.contains("of another history"));
     Files.delete(copy);
 
     Piece oldest = swarms.pieces().getFirst();
-    Piece rival = new Piece(1, oldest.last(), oldest.time().plusSeconds(1), "00000000");
+    Piece rival = new Piece(1, oldest.lastIndex(), oldest.time().plusSeconds(1), "00000000");
     Files.copy(first, swarms.archive.resolve(rival.name()));
     Ran followed = swarms.offline("log", "--until", "3");
     assertThat(followed.orThrow()).hasLineCount(3);
@@ -227,8 +228,8 @@ final class ArchiveTest {
     assertThat(swarms.offline("verify").err()).contains(first + " is missing");
     Ran partly = swarms.offline("log");
     assertThat(partly.exit()).isOne();
-    assertThat(partly.err()).contains("no piece has the events 1 to " + first.last());
-    assertThat(partly.out().lines()).hasSize((int) (last.last() - first.last()));
+    assertThat(partly.err()).contains("no piece has the events 1 to " + first.lastIndex());
+    assertThat(partly.out().lines()).hasSize((int) (last.lastIndex() - first.lastIndex()));
     assertThat(swarms.offline("at", "5", "true").err()).contains("no piece has the events 1 to");
 
     Files.move(folder.resolve("aside"), swarms.archive.resolve(first.name()));
@@ -242,7 +243,7 @@ final class ArchiveTest {
         swarms.archive.resolve(last.name()),
         StandardCopyOption.REPLACE_EXISTING);
     assertThat(swarms.offline("verify", file("friday")).err())
-        .contains(last + " has the events 1 to " + first.last());
+        .contains(last + " has the events 1 to " + first.lastIndex());
   }
 
   @Test
@@ -296,7 +297,7 @@ final class ArchiveTest {
   private void theLeaderMisses(Piece piece) throws IOException {
     Files.move(swarms.archive.resolve(piece.name()), folder.resolve("aside"));
     LocalDaemon leader = swarms.start("manager");
-    String warning = "has the events " + piece.first() + " to " + piece.last();
+    String warning = "has the events " + piece.firstIndex() + " to " + piece.lastIndex();
     await().until(() -> leader.skep("doctor").out().contains(warning));
     Files.move(folder.resolve("aside"), swarms.archive.resolve(piece.name()));
     await().until(() -> !leader.skep("doctor").out().contains(warning));
@@ -342,7 +343,8 @@ final class ArchiveTest {
       assertThat(manager.get("/services")).isEqualTo(first.get("/services"));
       await()
           .until(
-              () -> manager.swarm().secrets().decryptPayload("secret|" + secret, sealed).isEmpty());
+              () ->
+                  manager.swarm().secretBox().decryptPayload("secret|" + secret, sealed).isEmpty());
       manager.skep("export", "--out", file("friday")).orThrow();
       swarms.offline("verify", file("friday"), "--against", file("monday")).orThrow();
     }

@@ -73,7 +73,7 @@ final class ArchivedSwarms implements AutoCloseable {
 
   private static boolean leads(LocalDaemon daemon) {
     try {
-      return ((LeaderCommands) daemon.swarm().commands()).hasLeader();
+      return ((LeaderCommands) daemon.swarm().commands()).acceptsCommands();
     } catch (NoSuchElementException stopped) {
       return false;
     }

@@ -139,7 +139,7 @@ final class ConfigCheckTest {
   void aDaemonReplacesValuesThatAreOutOfRange() throws IOException {
     Settings settings = Settings.load(file("skep.agent { heartbeat = 0s, sweep = 1000d }"));
     assertThat(settings.agent().heartbeatInterval()).isEqualTo(Duration.ofSeconds(1));
-    assertThat(settings.agent().sweepInterval()).isEqualTo(Duration.ofDays(365));
+    assertThat(settings.agent().listInterval()).isEqualTo(Duration.ofDays(365));
     assertThat(settings.warnings())
         .satisfiesExactly(
             first -> assertThat(first).endsWith("the default of 1s applies"),

@@ -33,7 +33,7 @@ final class DefaultEncryptionTest {
       await().until(() -> daemon.get("/services").size() == 1);
 
       assertThat(daemon.swarm().view().current().shared().networks().values())
-          .filteredOn(network -> network.value().spec().spansSwarm())
+          .filteredOn(network -> network.value().spec().usesOverlayDriver())
           .extracting(
               network ->
                   network.value().name() + " " + network.value().spec().options().get("encrypted"))

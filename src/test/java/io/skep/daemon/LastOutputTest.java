@@ -208,7 +208,7 @@ final class LastOutputTest {
                 running -> running.size() == 1)
             .getFirst();
     manager.awaitRunning(1);
-    node.engine().write(container.name(), true, (line + "\n").getBytes(UTF_8));
+    node.engine().writeOutput(container.name(), true, (line + "\n").getBytes(UTF_8));
     node.engine().crash(container.name(), 1);
     return container.name().substring("web.1.".length());
   }
@@ -238,10 +238,10 @@ final class LastOutputTest {
   /** All that somebody with the manager's disk and keys can read. */
   private String onDisk(String manager) throws IOException {
     Path swarm = folder.resolve(manager).resolve("swarm");
-    var cipher = NodeKeys.open(swarm).vault();
+    var cipher = NodeKeys.open(swarm).vaultCipher();
     StringBuilder all = new StringBuilder();
     for (String sealed : new OutputFiles(swarm, cipher).export()) {
-      all.append(cipher.open(new Sealed(sealed)));
+      all.append(cipher.decrypt(new Sealed(sealed)));
     }
     return all.toString();
   }

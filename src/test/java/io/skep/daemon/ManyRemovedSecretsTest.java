@@ -85,10 +85,10 @@ final class ManyRemovedSecretsTest {
       old.skep("api", "DELETE", "/configs/c").orThrow();
       objects.add("config|" + id);
     }
-    SwarmSecretBox running = (SwarmSecretBox) old.swarm().secrets();
+    SwarmSecretBox running = (SwarmSecretBox) old.swarm().secretBox();
     await().until(running::areRemovedKeysDestroyed);
 
-    try (SwarmSecretBox stored = NodeKeys.open(folder.resolve("first/swarm")).secretBox()) {
+    try (SwarmSecretBox stored = NodeKeys.open(folder.resolve("first/swarm")).payloadCipher()) {
       for (String object : objects) {
         assertThatThrownBy(() -> stored.sealPayload(object, new byte[1]))
             .hasMessage(object + " was removed");

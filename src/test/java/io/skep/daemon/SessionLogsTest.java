@@ -52,7 +52,7 @@ final class SessionLogsTest extends SessionBench {
     String container = w1.engine.containers().getFirst().name();
     for (int i = 0; i < 500; i++) {
       byte[] line = ("line " + i + "\n").getBytes(StandardCharsets.UTF_8);
-      w1.engine.write(container, i % 2 == 1, line);
+      w1.engine.writeOutput(container, i % 2 == 1, line);
     }
     Lines lines = new Lines();
     try (AutoCloseable _ = m1.logs.open(task, ALL, lines)) {

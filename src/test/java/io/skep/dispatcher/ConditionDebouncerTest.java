@@ -90,7 +90,7 @@ final class ConditionDebouncerTest {
     NodeCondition engine = NodeCondition.Type.ENGINE_UNAVAILABLE.withMessage("hangs");
     report(5, _ -> List.of(later, FULL, engine));
     assertThat(recorded).containsExactly(engine, FULL, later);
-    assertThat(later.blocks(true)).isFalse();
+    assertThat(later.blocksTasks(true)).isFalse();
   }
 
   @Test

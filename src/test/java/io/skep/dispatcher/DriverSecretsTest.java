@@ -186,7 +186,7 @@ final class DriverSecretsTest implements SecretDrivers {
 
   @Test
   void anOlderAgentGetsNoSuchTask() {
-    secrets.onRegistered(view, NODE, Release.SECOND, List.of());
+    secrets.onRegistered(view, NODE, Release.V0_2, List.of());
 
     assertThat(secrets.supply(view, assignment.all(view, NODE, List.of()))).isEmpty();
     assertThat(rejections)

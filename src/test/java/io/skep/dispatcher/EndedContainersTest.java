@@ -47,8 +47,7 @@ final class EndedContainersTest {
         .statusChanges(swarm.view(), findings, now, Life.START)
         .forEach(
             (id, status) ->
-                swarm.in(
-                    world -> world.task(id.value(), new TaskCommand.SettleTaskStatus(status))));
+                swarm.in(world -> world.task(id.value(), new TaskCommand.SetTaskStatus(status))));
     ended.track(swarm.view(), swarm.unsent(), now);
     swarm.send();
   }

@@ -234,7 +234,7 @@ final class FailureDetectorTest {
     "10000, false, 108500"
   })
   void nodesOfLargeSwarmsMayBeSilentForLonger(int nodes, boolean unreachable, long millis) {
-    failureDetector.setPace(Frame.Pace.of(nodes));
+    failureDetector.setHeartbeatPace(Frame.Pace.forNodeCount(nodes));
     failureDetector.recordMessage(NODE, now);
 
     assertThat(pass(Duration.ofMinutes(5), unreachable ? Set.of(NODE) : NOBODY)).hasSize(1);
@@ -244,8 +244,8 @@ final class FailureDetectorTest {
   @Test
   void aNewLeaderWaitsAsLongAsOtherNodesStillArrive() {
     List<NodeId> others = IntStream.range(0, 6).mapToObj(i -> new NodeId("other" + i)).toList();
-    others.forEach(other -> failureDetector.inherit(other, now));
-    failureDetector.inherit(NODE, now);
+    others.forEach(other -> failureDetector.expectInherited(other, now));
+    failureDetector.expectInherited(NODE, now);
 
     for (NodeId other : others) {
       assertThat(pass(Duration.ofSeconds(10), NOBODY)).isEmpty();

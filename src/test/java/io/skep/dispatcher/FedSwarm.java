@@ -168,7 +168,7 @@ final class FedSwarm {
   }
 
   void reaches(String task, TaskState state) {
-    in(world -> world.task(task, new TaskCommand.SettleTaskStatus(status(state))));
+    in(world -> world.task(task, new TaskCommand.SetTaskStatus(status(state))));
   }
 
   private static TaskStatus status(TaskState state) {
@@ -205,7 +205,7 @@ final class FedSwarm {
   /** Passes on the events since the last call as one batch; returns what each node has got. */
   Map<String, List<AgentMessage>> send() {
     sessions.applyChanges(followed, view, List.copyOf(unsent), Life.START);
-    sessions.releaseDrained(view, Life.START);
+    sessions.sendDelayedStops(view, Life.START);
     followed = view;
     unsent.clear();
     Map<String, List<AgentMessage>> got = new TreeMap<>();

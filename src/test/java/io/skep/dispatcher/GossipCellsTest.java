@@ -19,21 +19,21 @@ final class GossipCellsTest {
 
   @Test
   void theFirstNodeOfACellIsItsSeedUntilItsSessionEnds() {
-    assertThat(cells.cellFrame(1).seed()).isNull();
+    assertThat(cells.seedMessage(1).seed()).isNull();
     assertThat(report(A, true)).containsExactly(A);
     assertThat(report(B, true)).as("may have connected before there was a seed").containsExactly(B);
     assertThat(report(B, true)).isEmpty();
-    assertThat(cells.cellFrame(1).seed()).isEqualTo("a:7946");
-    assertThat(cells.cellFrame(2).seed()).isNull();
+    assertThat(cells.seedMessage(1).seed()).isEqualTo("a:7946");
+    assertThat(cells.seedMessage(2).seed()).isNull();
     assertThat(cells.forget(A)).containsExactly(B);
-    assertThat(cells.cellFrame(1).seed()).isEqualTo("b:7946");
+    assertThat(cells.seedMessage(1).seed()).isEqualTo("b:7946");
   }
 
   @Test
   void aSeedThatIsAloneGivesWayToANodeWithCompany() {
     report(A, true);
     assertThat(report(B, false)).containsExactly(A, B);
-    assertThat(cells.cellFrame(1).seed()).isEqualTo("b:7946");
+    assertThat(cells.seedMessage(1).seed()).isEqualTo("b:7946");
   }
 
   @Test
@@ -41,6 +41,6 @@ final class GossipCellsTest {
     report(A, false);
     report(B, false);
     assertThat(report(B, false, A)).containsExactly(A, B);
-    assertThat(cells.cellFrame(1).seed()).isEqualTo("b:7946");
+    assertThat(cells.seedMessage(1).seed()).isEqualTo("b:7946");
   }
 }

@@ -10,8 +10,8 @@ import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.NetworkId;
 import io.skep.model.NodeId;
@@ -118,7 +118,7 @@ final class NetworkNewsTest {
   })
   void aTaskHasItsHostNameAndShortId(String hostname, TaskState state, String names) {
     task(1, hostname, state);
-    assertThat(String.join(" ", NetworkFeed.all(world.view()).tasks().getFirst().aliases()))
+    assertThat(String.join(" ", NetworkFeed.fullState(world.view()).tasks().getFirst().aliases()))
         .isEqualTo(names);
   }
 
@@ -141,9 +141,9 @@ final class NetworkNewsTest {
     sessions.open(new NodeId("n1"), agents.getRef(), before, List.of());
     sessions.open(new NodeId("n2"), agents.getRef(), before, List.of());
     agents.getAllReceived();
-    world.task("t1", new DesireTaskState(TaskState.SHUTDOWN));
+    world.task("t1", new SetDesiredState(TaskState.SHUTDOWN));
     sessions.applyChanges(before, world.view(), since(before), Life.START);
-    sessions.releaseDrained(world.view(), Life.START);
+    sessions.sendDelayedStops(world.view(), Life.START);
     return agents.getAllReceived().stream().anyMatch(AgentMessage.Assignments.class::isInstance);
   }
 

@@ -81,7 +81,7 @@ final class NetworkScopesTest {
   }
 
   private Map<String, List<AgentMessage>> stop(String task) {
-    swarm.in(world -> world.task(task, new TaskCommand.DesireTaskState(TaskState.SHUTDOWN)));
+    swarm.in(world -> world.task(task, new TaskCommand.SetDesiredState(TaskState.SHUTDOWN)));
     return swarm.send();
   }
 
@@ -188,7 +188,7 @@ final class NetworkScopesTest {
         TaskCommand end =
             random.nextBoolean()
                 ? new TaskCommand.RemoveTask()
-                : new TaskCommand.DesireTaskState(TaskState.SHUTDOWN);
+                : new TaskCommand.SetDesiredState(TaskState.SHUTDOWN);
         any(tasks, random, id -> swarm.in(world -> world.task(id, end)));
       }
       case 12 -> {
@@ -225,7 +225,7 @@ final class NetworkScopesTest {
 
   /** The rule once more, by filtering everything. */
   private static Map<String, Object> needs(SwarmView view, String node, int small) {
-    NetworkUpdate all = NetworkFeed.all(view);
+    NetworkUpdate all = NetworkFeed.fullState(view);
     Map<String, Object> needs = new TreeMap<>();
     all.nodes().stream()
         .filter(each -> all.nodes().size() <= small || exchangeTraffic(all, node, each.id()))

@@ -123,7 +123,7 @@ final class OutagesTest {
   @Test
   void theLeaderBeforeTakesBothSteps() {
     swarm(3, 1);
-    nodes.forEach(node -> detector.inherit(node, 0));
+    nodes.forEach(node -> detector.expectInherited(node, 0));
     pass(100);
     assertThat(steps).containsExactly("SILENT 2000", "DOWN 15000");
   }

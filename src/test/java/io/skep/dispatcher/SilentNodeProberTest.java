@@ -68,7 +68,7 @@ final class SilentNodeProberTest {
 
   @Test
   void theFirewallOfAnEarlierReleaseMayRejectProbes() {
-    runs(Release.SECOND, 1);
+    runs(Release.V0_2, 1);
     assertThat(seemsRebooted()).isFalse();
   }
 }

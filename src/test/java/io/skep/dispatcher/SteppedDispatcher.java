@@ -67,7 +67,7 @@ public final class SteppedDispatcher {
 
   /** Checks which nodes are down. */
   public void look(Set<NodeId> unreachable) {
-    agentSessions.releaseDrained(seen, clock.instant());
+    agentSessions.sendDelayedStops(seen, clock.instant());
     nodes.check(
         seen,
         new LifeSigns(unreachable, node -> !unreachable.contains(node), node -> false, _ -> false));

@@ -47,10 +47,10 @@ final class UpgradingPageTest {
             markdown(feature.title()),
             page(feature),
             IntStream.rangeClosed(1, Release.CURRENT.format())
-                .filter(feature::isIn)
+                .filter(feature::existsInFormat)
                 .min()
                 .orElseThrow(),
-            markdown(feature.fallback()));
+            markdown(feature.behaviorWithout()));
   }
 
   private static String markdown(String text) {
@@ -73,11 +73,12 @@ final class UpgradingPageTest {
       case HOST_LOAD -> "../dashboard.md";
       case ARCHIVE -> "../history.md#limit-the-size-of-the-history";
       case SUBSCRIPTIONS -> "../monitoring.md#send-events-to-a-webhook";
-      case PLAIN_CONTAINERS, NETWORK_OPTIONS, REPAIR_RECORDS, CONTAINER_NAMES -> "../networking.md";
+      case PLAIN_CONTAINERS, NETWORK_OPTIONS, NETWORK_REPAIR_RECORDS, CONTAINER_NAMES ->
+          "../networking.md";
       case RETENTION -> "../history.md#limit-the-size-of-the-history";
       case ACCESS_CONTROL, CLIENT_CA_ROTATION -> "../access.md";
       case EXEC_RECORDS -> "jobs.md";
-      case APPROVAL_ENDS -> "../access.md#require-a-second-persons-approval";
+      case ENDING_APPROVALS -> "../access.md#require-a-second-persons-approval";
       case REQUEST_RECORDS -> "history.md#what-is-recorded";
       case DEPLOYMENTS, INVENTORY, TAKE_OVERS, ANONYMOUS_VOLUMES, ENDED_SERVICES -> "../deploy.md";
       case IMAGE_SENDING -> "deployments.md#images-without-a-registry";

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.skep.entity.EntityMessage.Decided;
-import io.skep.entity.EntityMessage.Order;
+import io.skep.entity.EntityMessage.Envelope;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
@@ -101,6 +101,6 @@ final class EventSourcedEntityTest {
   private CommandResultWithReply<
           EntityMessage<ServiceCommand>, Recorded<ServiceEvent>, Service, Decided>
       tell(long number, ServiceCommand command) {
-    return entity.<Decided>runCommand(replyTo -> new Order<>(number, command, META, replyTo));
+    return entity.<Decided>runCommand(replyTo -> new Envelope<>(number, command, META, replyTo));
   }
 }

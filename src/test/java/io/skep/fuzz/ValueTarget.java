@@ -8,7 +8,7 @@ import io.skep.access.Rule;
 import io.skep.audit.proof.TilePath;
 import io.skep.ca.JoinToken;
 import io.skep.ca.UnlockKey;
-import io.skep.model.input.MomentText;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import io.skep.model.spec.GoDuration;
 import io.skep.model.spec.Ipv4Block;
@@ -98,7 +98,7 @@ final class ValueTarget implements FuzzTarget {
   }
 
   private static Optional<Instant> time(String text) {
-    return new MomentText(NOW, ZoneOffset.UTC)
+    return new MomentParser(NOW, ZoneOffset.UTC)
         .parse(text)
         .flatMap(
             when -> when instanceof When.Time time ? Optional.of(time.first()) : Optional.empty());

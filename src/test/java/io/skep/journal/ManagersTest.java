@@ -202,7 +202,7 @@ final class ManagersTest {
     managers.with("m1", "m2", "m3");
     await(managers.leader().managers().remove("m2"));
     await(managers.get("m2").managers().removed());
-    assertThat(managers.get("m2").unavailable())
+    assertThat(managers.get("m2").whyUnavailable())
         .hasValueSatisfying(
             why -> assertThat(why.reason()).isEqualTo(JournalUnavailableException.Reason.REMOVED));
     managers.stop("m2");

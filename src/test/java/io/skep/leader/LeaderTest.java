@@ -68,7 +68,7 @@ final class LeaderTest {
     leader.tell(new StepDown(1));
     seen.expectMessage("stop 1");
     seen.expectNoMessage(QUIET);
-    assertThat(commands.hasLeader()).isFalse();
+    assertThat(commands.acceptsCommands()).isFalse();
   }
 
   @Test
@@ -81,7 +81,7 @@ final class LeaderTest {
     leader.tell(new Lead(2));
     seen.expectMessage("stop 1");
     seen.expectNoMessage(QUIET);
-    assertThat(commands.hasLeader()).isFalse();
+    assertThat(commands.acceptsCommands()).isFalse();
 
     written.complete(null);
 
@@ -130,6 +130,6 @@ final class LeaderTest {
     seen.expectMessage("stop 1");
     leader.tell(new Lead(2));
     seen.expectNoMessage(QUIET);
-    assertThat(commands.hasLeader()).isFalse();
+    assertThat(commands.acceptsCommands()).isFalse();
   }
 }

@@ -114,7 +114,7 @@ final class RoleManagerTest {
     final BlockingQueue<String> removed = new LinkedBlockingQueue<>();
 
     @Override
-    public String self() {
+    public String selfId() {
       return "m1";
     }
 
@@ -126,13 +126,13 @@ final class RoleManagerTest {
     @Override
     public List<Manager> members() {
       return members.stream()
-          .map(id -> new Manager(id, id + ":2378", id.equals(self()), Reachability.REACHABLE))
+          .map(id -> new Manager(id, id + ":2378", id.equals(selfId()), Reachability.REACHABLE))
           .toList();
     }
 
     @Override
     public Optional<String> leader() {
-      return Optional.of(self());
+      return Optional.of(selfId());
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.skep.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.migration.MigrationSteps.Back;
 import io.skep.migration.MigrationSteps.Join;
-import io.skep.migration.MigrationSteps.Start;
+import io.skep.migration.MigrationSteps.ReturnStep;
+import io.skep.migration.MigrationSteps.StartStep;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
@@ -88,14 +88,14 @@ final class MigrationStepsTest {
             .doesNotContain(Fact.IN_DOCKER);
       }
       boolean isInSkep = host.is(Fact.IN_SKEP);
-      List<Back> back = MigrationSteps.back(host.stage(), movesFirst, () -> isInSkep);
+      List<ReturnStep> back = MigrationSteps.returnSteps(host.stage(), movesFirst, () -> isInSkep);
       assertThat(run(host, back)).isEqualTo(Host.FRESH);
       assertThat(MigrationSteps.needsConsentToReturn(host.stage()))
-          .isEqualTo(back.contains(Back.RECORD_RETURNING));
+          .isEqualTo(back.contains(ReturnStep.RECORD_RETURNING));
     }
     assertThat(performed)
         .containsAll(
-            Stream.of(movesFirst ? Start.values() : Join.values()).map(Enum::name).toList());
+            Stream.of(movesFirst ? StartStep.values() : Join.values()).map(Enum::name).toList());
   }
 
   private Host run(Host from, List<? extends Enum<?>> steps) {

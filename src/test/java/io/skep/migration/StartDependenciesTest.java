@@ -20,7 +20,7 @@ final class StartDependenciesTest {
   private final OldSwarm old = new OldSwarm();
 
   private List<String> awaitedBy(String service) {
-    return StartAfter.of(old.copy(service));
+    return StartAfter.serviceNames(old.copy(service));
   }
 
   @ParameterizedTest

@@ -48,7 +48,7 @@ final class AddressSourceTest {
         switch (given) {
           case "detected" -> AddressSource.DETECTED;
           case "fixed" -> AddressSource.FIXED;
-          default -> AddressSource.given(given);
+          default -> AddressSource.ofInterfaceOrFixed(given);
         };
     assertThat(
             source

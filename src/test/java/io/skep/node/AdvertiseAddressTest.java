@@ -15,38 +15,37 @@ final class AdvertiseAddressTest {
 
   @Test
   void anAddressIsTakenWithThePortListenedOn() throws InvalidAddressException {
-    assertThat(AdvertiseAddress.advertise("10.1.2.3", null, ANY))
+    assertThat(AdvertiseAddress.choose("10.1.2.3", null, ANY))
         .isEqualTo(new HostPort("10.1.2.3", 2377));
   }
 
   @Test
   void aPortOfItsOwnWins() throws InvalidAddressException {
-    assertThat(AdvertiseAddress.advertise("10.1.2.3:99", null, ANY))
+    assertThat(AdvertiseAddress.choose("10.1.2.3:99", null, ANY))
         .isEqualTo(new HostPort("10.1.2.3", 99));
   }
 
   @Test
   void anInterfaceStandsForItsAddress() throws InvalidAddressException {
-    assertThat(AdvertiseAddress.advertise("lo", null, ANY))
-        .isEqualTo(new HostPort("127.0.0.1", 2377));
+    assertThat(AdvertiseAddress.choose("lo", null, ANY)).isEqualTo(new HostPort("127.0.0.1", 2377));
   }
 
   @Test
   void theDaemonsDefaultServesWhereNothingIsGiven() throws InvalidAddressException {
-    assertThat(AdvertiseAddress.advertise("", "127.0.0.1", ANY))
+    assertThat(AdvertiseAddress.choose("", "127.0.0.1", ANY))
         .isEqualTo(new HostPort("127.0.0.1", 2377));
   }
 
   @Test
   void oneAddressListenedOnIsAdvertised() throws InvalidAddressException {
     HostPort one = new HostPort("127.0.0.1", 2478);
-    assertThat(AdvertiseAddress.advertise(null, null, one)).isEqualTo(one);
+    assertThat(AdvertiseAddress.choose(null, null, one)).isEqualTo(one);
   }
 
   @Test
   void neitherNonsenseNorAllAddressesAreAdvertised() {
     for (String bad : new String[] {"nosuchif0", "0.0.0.0", "1.2.3.4.5", "fe80::1%1"}) {
-      assertThatThrownBy(() -> AdvertiseAddress.advertise(bad, null, ANY))
+      assertThatThrownBy(() -> AdvertiseAddress.choose(bad, null, ANY))
           .as(bad)
           .isInstanceOf(InvalidAddressException.class)
           .hasMessage(
@@ -58,9 +57,9 @@ final class AdvertiseAddressTest {
   /** No other node could parse an address with a zone, so none became ready. */
   @Test
   void aZoneIsNotAdvertised() throws InvalidAddressException {
-    assertThat(AdvertiseAddress.advertise("[fd06::1%eth9]:99", null, ANY))
+    assertThat(AdvertiseAddress.choose("[fd06::1%eth9]:99", null, ANY))
         .hasToString("[fd06:0:0:0:0:0:0:1]:99");
-    assertThat(AdvertiseAddress.source("fd06::1%eth9")).isEqualTo(AddressSource.FIXED);
+    assertThat(AdvertiseAddress.sourceOf("fd06::1%eth9")).isEqualTo(AddressSource.FIXED);
   }
 
   @Test
@@ -89,7 +88,7 @@ final class AdvertiseAddressTest {
 
   @Test
   void ipv6IsWrittenInBrackets() throws InvalidAddressException {
-    HostPort six = AdvertiseAddress.advertise("[::1]:99", null, ANY);
+    HostPort six = AdvertiseAddress.choose("[::1]:99", null, ANY);
     assertThat(six.port()).isEqualTo(99);
     assertThat(six.toString()).startsWith("[").endsWith("]:99");
   }

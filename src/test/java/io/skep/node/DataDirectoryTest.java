@@ -34,7 +34,7 @@ final class DataDirectoryTest {
   @Test
   void aSecondDaemonIsRefusedAndToldOfTheFirst() throws IOException {
     try (DataDirectory first = DataDirectory.lock(folder)) {
-      assertThat(first.swarm()).isEqualTo(folder.resolve("swarm"));
+      assertThat(first.swarmDir()).isEqualTo(folder.resolve("swarm"));
       assertThatThrownBy(() -> DataDirectory.lock(folder))
           .isInstanceOf(StartupException.class)
           .hasMessageContaining("in use by another daemon (pid " + ProcessHandle.current().pid());
@@ -45,10 +45,10 @@ final class DataDirectoryTest {
   @Test
   void anUnfinishedSwarmIsDropped() throws IOException {
     try (DataDirectory data = DataDirectory.lock(folder)) {
-      Files.createDirectories(data.swarm().resolve("journal"));
-      Files.writeString(data.swarm().resolve("journal/log"), "half");
+      Files.createDirectories(data.swarmDir().resolve("journal"));
+      Files.writeString(data.swarmDir().resolve("journal/log"), "half");
       data.dropUnfinishedSwarm();
-      assertThat(data.swarm()).doesNotExist();
+      assertThat(data.swarmDir()).doesNotExist();
       data.dropUnfinishedSwarm();
     }
   }
@@ -56,10 +56,10 @@ final class DataDirectoryTest {
   @Test
   void aSwarmThatWasLeftIsKeptAside() throws IOException {
     try (DataDirectory data = DataDirectory.lock(folder)) {
-      Files.createDirectories(data.swarm());
-      Files.writeString(data.swarm().resolve("log"), "history");
+      Files.createDirectories(data.swarmDir());
+      Files.writeString(data.swarmDir().resolve("log"), "history");
       data.archiveLeftSwarm("c1", Instant.ofEpochMilli(7));
-      assertThat(data.swarm()).doesNotExist();
+      assertThat(data.swarmDir()).doesNotExist();
       assertThat(folder.resolve("left/c1-7/log")).hasContent("history");
     }
   }
@@ -68,15 +68,15 @@ final class DataDirectoryTest {
   void theStateReadsBackAsWritten() throws IOException {
     STATE.write(folder);
     assertThat(SwarmState.read(folder)).contains(STATE);
-    assertThat(SwarmState.readLeft(folder)).isEmpty();
+    assertThat(SwarmState.readLeaving(folder)).isEmpty();
   }
 
   @Test
   void aLeavingThatBeganIsSeen() throws IOException {
     STATE.write(folder);
-    STATE.markLeft(folder);
+    STATE.markLeaving(folder);
     assertThat(SwarmState.read(folder)).isEmpty();
-    assertThat(SwarmState.readLeft(folder)).contains(STATE);
+    assertThat(SwarmState.readLeaving(folder)).contains(STATE);
   }
 
   @Test
@@ -92,8 +92,8 @@ final class DataDirectoryTest {
   void aSwarmThatHasRunIsNotDeletedForLackOfItsState(@TempDir Path root) throws IOException {
     try (DataDirectory data = DataDirectory.lock(root)) {
       Files.writeString(
-          Files.createDirectories(data.swarm().resolve("agent")).resolve("term"), "1");
-      Path journal = Files.createDirectories(JournalLocation.journalDir(data.swarm()));
+          Files.createDirectories(data.swarmDir().resolve("agent")).resolve("term"), "1");
+      Path journal = Files.createDirectories(JournalLocation.journalDir(data.swarmDir()));
 
       assertThatThrownBy(data::dropUnfinishedSwarm)
           .hasMessageContainingAll(

@@ -35,8 +35,8 @@ final class NodeKeysTest {
   void join() {
     swarm = data.resolve("swarm");
     pki = new TestPki(data, "c1");
-    NodeKeys nodeKeys = NodeKeys.empty(swarm);
-    nodeKeys.createShared(RANDOM);
+    NodeKeys nodeKeys = NodeKeys.createEmpty(swarm);
+    nodeKeys.createManagerKeys(RANDOM);
     Credentials.create(nodeKeys.keyStore(), certified(NodeRole.WORKER));
   }
 
@@ -61,7 +61,7 @@ final class NodeKeysTest {
     assertThat(NodeKeys.open(swarm).signer("skep/c1").toText()).isEqualTo(signer.toText());
 
     UnlockKey key = UnlockKey.create(RANDOM);
-    nodeKeys.lock(nodeKeys.vault().seal(key.text()));
+    nodeKeys.lock(nodeKeys.vaultCipher().encrypt(key.text()));
     assertThat(Files.readString(NodeKeys.keysDir(swarm).resolve("chest.json")))
         .doesNotContain("signer");
     assertThat(NodeKeys.unlock(swarm, key).signer("skep/c1").toText()).isEqualTo(signer.toText());
@@ -71,7 +71,7 @@ final class NodeKeysTest {
   void theCertificateOfALockedManagerIsShownToo() throws IOException {
     NodeKeys nodeKeys = NodeKeys.open(swarm);
     UnlockKey key = UnlockKey.create(RANDOM);
-    Sealed sealed = nodeKeys.vault().seal(key.text());
+    Sealed sealed = nodeKeys.vaultCipher().encrypt(key.text());
     nodeKeys.lock(sealed);
     Credentials credentials = nodeKeys.credentials();
     credentials.replace(certified(NodeRole.MANAGER));

@@ -66,7 +66,7 @@ final class OwnAddressTest {
   @Test
   void sourcesAndManagersAreStored() throws IOException {
     OwnAddress first = new OwnAddress(folder);
-    first.recordSources(Map.of(AddressUse.DATA_PATH, AddressSource.given("none0")));
+    first.recordSources(Map.of(AddressUse.DATA_PATH, AddressSource.ofInterfaceOrFixed("none0")));
     first.setGivenManagers(List.of("10.0.0.1:2377"));
     OwnAddress own = new OwnAddress(folder);
     assertThat(own.givenManagers()).containsExactly("10.0.0.1:2377");
@@ -100,7 +100,9 @@ final class OwnAddressTest {
     AddressMove move = AddressMove.of("lo", null);
     SwarmState moved = move.applyTo(state(GONE, GONE, GONE));
     assertThat(moved).isEqualTo(state("127.0.0.1", "127.0.0.1", "127.0.0.1"));
-    assertThat(move.sources(moved).values()).hasSize(3).containsOnly(AddressSource.given("lo"));
+    assertThat(move.sources(moved).values())
+        .hasSize(3)
+        .containsOnly(AddressSource.ofInterfaceOrFixed("lo"));
 
     SwarmState apart = move.applyTo(state(GONE, "0.0.0.0", "127.0.0.7"));
     assertThat(apart).isEqualTo(state("127.0.0.1", "0.0.0.0", "127.0.0.7"));

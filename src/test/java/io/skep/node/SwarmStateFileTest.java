@@ -20,14 +20,14 @@ final class SwarmStateFileTest {
   @Test
   void anUnfinishedSwarmIsNotOnTheDisk() {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
-    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
+    kept.changeOrWarn(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
     assertThat(folder).isEmptyDirectory();
   }
 
   @Test
   void whatWasLearntBeforeIsWrittenWithIt() throws IOException {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
-    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
+    kept.changeOrWarn(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
     kept.write();
     assertThat(SwarmState.read(folder)).hasValue(kept.current());
     assertThat(kept.current().managers()).containsExactly("10.0.0.9:2377");
@@ -37,7 +37,7 @@ final class SwarmStateFileTest {
   void laterChangesAreWrittenAtOnce() throws IOException {
     SwarmStateFile kept = new SwarmStateFile(STATE, folder);
     kept.write();
-    kept.update(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
+    kept.changeOrWarn(state -> state.withKnownManagers(List.of("10.0.0.9:2377")));
     assertThat(SwarmState.read(folder)).hasValue(kept.current());
   }
 
@@ -50,7 +50,7 @@ final class SwarmStateFileTest {
   void whoIsToldOfNobodyElseKeepsThoseItKnew() {
     SwarmState worker = STATE.withKnownManagers(List.of("10.0.0.9:2377", "10.0.0.8:2377"));
     assertThat(worker.withKnownManagers(List.of())).isEqualTo(worker);
-    assertThat(worker.withKnownManagers(List.of(worker.advertised()))).isEqualTo(worker);
+    assertThat(worker.withKnownManagers(List.of(worker.controlAddress()))).isEqualTo(worker);
   }
 
   @Test

@@ -47,7 +47,8 @@ public final class NodeLogTarget implements FuzzTarget {
     LogProtocol.Reader reader =
         new LogProtocol.Reader(
             line -> {
-              require(GoTime.fixed(line.time()).endsWith("Z"), "a client can be told the time");
+              require(
+                  GoTime.formatFixed(line.time()).endsWith("Z"), "a client can be told the time");
               written.append(LogProtocol.line(line));
             });
     try {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.audit.proof.ExportedEvent;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.journal.EventNames;
 import io.skep.journal.TermOpened;
 import io.skep.model.Feature;
@@ -72,7 +72,7 @@ final class ReleasesTest {
       daemon.create("new");
       daemon.skep("rollback", "web").orThrow();
       await().until(() -> daemon.skep("upgrade").out().contains(Release.CURRENT.version()));
-      if (format == Release.FIRST.format()) {
+      if (format == Release.V0_1.format()) {
         requireNewFeaturesRefused(daemon, api);
       }
       assertThat(daemon.skep("upgrade").out())
@@ -81,7 +81,7 @@ final class ReleasesTest {
           .contains("service-rolled-back/1")
           .isSubsetOf(release.lines("events.txt"));
       assertThat(daemon.get("/skep/v1/hosts").at("/0/missing").asText())
-          .matches(Feature.HOST_LOAD.isIn(format) ? "" : ".*upgrade.*");
+          .matches(Feature.HOST_LOAD.existsInFormat(format) ? "" : ".*upgrade.*");
       daemon.skep("upgrade", "finish").orThrow();
       assertThat(daemon.skep("log", "--commands", "--json").out())
           .containsPattern("\"principal\":\"user:.* POST /skep/v1/upgrade/finish");
@@ -174,7 +174,7 @@ final class ReleasesTest {
               manifests.add(each.event().manifest());
             }
           });
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new AssertionError(e);
     }
     return manifests;

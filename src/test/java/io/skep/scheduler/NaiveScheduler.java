@@ -135,7 +135,7 @@ public final class NaiveScheduler {
 
   /** Whether the node meets one constraint. */
   public static boolean meets(String constraint, NodeId id, Node node) {
-    return Constraint.parseLenient(constraint).matches(NodeFacts.of(id, node));
+    return Constraint.parseLenient(constraint).matches(NodeFacts.forConstraints(id, node));
   }
 
   private static boolean suits(Node node, Task task) {

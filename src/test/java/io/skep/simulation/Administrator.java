@@ -186,10 +186,11 @@ final class Administrator {
 
   private void request() {
     String id = swarm.newId();
-    commands.request(id, new RequestCommand.BeginRequest(SEALED, Instant.EPOCH), user());
-    commands.request(id, new RequestCommand.AnswerRequest(new Answer(200, null, "")), user());
-    commands.exec(id, new ContainerEntered("exec", "c1", "web", List.of("sh")), user());
-    commands.request(
+    commands.idempotentRequest(id, new RequestCommand.BeginRequest(SEALED, Instant.EPOCH), user());
+    commands.idempotentRequest(
+        id, new RequestCommand.AnswerRequest(new Answer(200, null, "")), user());
+    commands.recordExec(id, new ContainerEntered("exec", "c1", "web", List.of("sh")), user());
+    commands.idempotentRequest(
         "served" + id,
         new RequestServed(
             "stop", "container", "c1", "", "", "", "", List.of(), "n1", Instant.EPOCH, 204, null),
@@ -216,7 +217,7 @@ final class Administrator {
             new AccessEvent.ApprovalWithdrawn(id, "bob", now),
             new AccessEvent.ApprovalRequested(id, "alice", "remove a service", actions, now),
             new AccessEvent.RequestRejected(id, "bob", "not today", now))) {
-      commands.access(change, user());
+      commands.changeAccess(change, user());
     }
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.skep.audit.history.CauseChain;
 import io.skep.audit.history.CauseReport;
-import io.skep.audit.history.ContainerEnd;
+import io.skep.audit.history.ContainerExitCause;
 import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventSummary;
 import io.skep.audit.history.LoggedEvents;
@@ -15,7 +15,7 @@ import io.skep.audit.history.ServiceRevisions;
 import io.skep.journal.EventLog;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.ArchivedState;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
@@ -98,13 +98,13 @@ final class ArchiveLawsTest {
       SwarmView now = whole.view().current();
       SwarmView stale = SwarmView.empty().applyAll(events.subList(0, random.nextInt(archived)));
       for (SwarmView start : List.of(SwarmView.empty(), stale)) {
-        assertThat(new LiveView().at(now.index(), start, after -> history.after(after, 50)))
+        assertThat(new LiveView().at(now.index(), start, after -> history.eventsAfter(after, 50)))
             .isEqualTo(now);
       }
       LiveView live = new LiveView();
       while (live.current().index() < now.index()) {
         live.feed(
-            history.after(live.current().index(), 50).stream()
+            history.eventsAfter(live.current().index(), 50).stream()
                 .filter(event -> event.index() <= now.index())
                 .toList());
       }
@@ -157,10 +157,11 @@ final class ArchiveLawsTest {
                       LongFunction<SwarmView> before = index -> history.viewBefore(live, index);
                       CauseReport report =
                           kind.equals("service")
-                              ? CauseReport.ofService(now, chain, before, Masking.ON)
-                              : CauseReport.of(now, chain, before, Masking.ON);
+                              ? CauseReport.ofService(now, chain, before, SecretMasking.ON)
+                              : CauseReport.of(now, chain, before, SecretMasking.ON);
                       assertThat(
-                              ContainerEnd.addTo(report, now, chain, before, history::eventsOf)
+                              ContainerExitCause.addTo(
+                                      report, now, chain, before, history::eventsOf)
                                   .subject())
                           .isNotEmpty();
                     }));
@@ -175,8 +176,10 @@ final class ArchiveLawsTest {
             left -> {
               assertThat(left.newest()).isEqualTo(all.newest());
               Stream.of(
-                      left.all().map(RevisionPage.Line::revision),
-                      left.page(Long.MAX_VALUE, 100, true).lines().map(RevisionPage.Line::revision),
+                      left.all().map(RevisionPage.Entry::revision),
+                      left.page(Long.MAX_VALUE, 100, true)
+                          .entries()
+                          .map(RevisionPage.Entry::revision),
                       LongStream.rangeClosed(1, all.newest())
                           .boxed()
                           .flatMap(number -> left.get(number).stream()))

@@ -86,7 +86,7 @@ final class AutomatedStory {
     ServiceSpec spec = service.spec();
     String offered = surroundings.resolve(spec.image().replaceFirst("@.*", ""));
     if (spec.label(ChangeLaws.TRACK).isPresent()
-        && service.hasSettled()
+        && service.hasNoOpenUpdate()
         && changes.wasRolledBack(id, offered)) {
       reach(Situation.ROLLED_BACK_DIGEST_OFFERED);
     }
@@ -248,7 +248,7 @@ final class AutomatedStory {
   }
 
   private void finishUpgrade() {
-    if (swarm.view().format() < Release.CURRENT.format()
+    if (swarm.view().storageFormat() < Release.CURRENT.format()
         && (reached.containsKey(Situation.RUN_IN_OLD_FORMAT)
             || reached.containsKey(Situation.SCALED_UP))) {
       reach(Situation.UPGRADE_AFTER_AUTOMATION);

@@ -159,7 +159,7 @@ final class BackupLawsTest {
           instanceof Decision.Accepted<TaskEvent.TaskCreated>(var events)) {
         swarm.log().task(id, new TaskCommand.CreateTask(events.getFirst()), swarm.user());
         pass(2);
-        swarm.log().task(id, new TaskCommand.DesireTaskState(TaskState.COMPLETE), swarm.user());
+        swarm.log().task(id, new TaskCommand.SetDesiredState(TaskState.COMPLETE), swarm.user());
       }
     }
   }
@@ -174,8 +174,8 @@ final class BackupLawsTest {
 
   private VolumeRecord current() {
     LocalData data = new LocalData(swarm.view());
-    return data.of("db").stream()
-        .filter(it -> !data.usersInNeed(it).isEmpty())
+    return data.recordsOf("db").stream()
+        .filter(it -> !data.usersNeedingData(it).isEmpty())
         .findFirst()
         .orElseThrow();
   }
@@ -271,7 +271,7 @@ final class BackupLawsTest {
     backUp();
     pass(8);
 
-    assertThat(new LocalData(swarm.view()).of("db"))
+    assertThat(new LocalData(swarm.view()).recordsOf("db"))
         .hasSize(3)
         .allSatisfy(
             record ->

@@ -143,7 +143,7 @@ final class CanaryCasesTest extends LawBench {
   @Test
   void theLabelNeedsAFinishedUpgrade() {
     SimulatedSwarm earlier = new SimulatedSwarm(Seeds.generator(1), 0);
-    new Administrator(earlier).initialize(Release.SECOND.format());
+    new Administrator(earlier).initialize(Release.V0_2.format());
     var rule = ServiceRules.of(earlier.view(), id, new ServiceCommand.CreateService(labelled(OLD)));
     assertThat(rule.check(earlier.view()).orElseThrow().message()).contains("skep upgrade finish");
   }
@@ -153,7 +153,7 @@ final class CanaryCasesTest extends LawBench {
     deploy(labelled(NEW));
     deploy(labelled(OLD));
     assertThat(running(id)).isEqualTo(old);
-    assertThat(swarm.service(id).hasSettled()).isTrue();
+    assertThat(swarm.service(id).hasNoOpenUpdate()).isTrue();
   }
 
   @Test

@@ -114,12 +114,13 @@ final class CanaryLaws {
                 task.spec().equals(service.previousSpec().taskTemplate())
                     || (task.replaces() == null && ++count <= count(service.spec())),
                 task);
-        case PlannedCommand.ToTask(TaskId task, TaskCommand.DesireTaskState(var desired), _)
+        case PlannedCommand.ToTask(TaskId task, TaskCommand.SetDesiredState(var desired), _)
             when desired == TaskState.SHUTDOWN ->
             mayStop(view, service, view.tasks().get(task).value(), staying.get(false));
         case PlannedCommand.ToService(_, ServiceCommand.PromoteCanaries _, _) ->
             mayPromote(view, service, canaries, staying.get(false), now);
-        case PlannedCommand.ToService(_, ServiceCommand.FallBackService _, _) -> takesBack = true;
+        case PlannedCommand.ToService(_, ServiceCommand.RollBackFailedUpdate _, _) ->
+            takesBack = true;
         default -> {}
       }
     }

@@ -20,11 +20,11 @@ final class CanaryLawsTest {
               Mutation.of(
                       "an old task is replaced by a new one",
                       "orchestrator/ReplicatedPlan",
-                      "unfiltered.withStableSpec()",
-                      "unfiltered")
+                      "current.withStableSpec()",
+                      "current")
                   .and(
                       "orchestrator/ServiceContext",
-                      "service().stable(), slot, node, TaskState.READY",
+                      "service().withoutCanaries(), slot, node, TaskState.READY",
                       "service(), slot, node, TaskState.READY"),
           CanaryLaws.OLD_STAY,
               Mutation.of(

@@ -112,8 +112,7 @@ public final class CarelessStory {
     swarm = new SimulatedSwarm(Seeds.generator(seed), Simulate.STEPS);
     disks = new HostDisks(swarm);
     ledger = new DataLedger(swarm, disks);
-    new Administrator(swarm)
-        .initialize((seed % 4 == 0 ? Release.FOURTH : Release.CURRENT).format());
+    new Administrator(swarm).initialize((seed % 4 == 0 ? Release.V0_4 : Release.CURRENT).format());
   }
 
   /** Draws the steps of a seed. A story keeps to few services and hosts, so that steps meet. */
@@ -200,7 +199,7 @@ public final class CarelessStory {
 
   private void finishUpgrade() {
     Set<TaskId> tasks = swarm.view().tasks().keySet();
-    if (!swarm.view().allows(Feature.VOLUME_RECORDS)) {
+    if (!swarm.view().supports(Feature.VOLUME_RECORDS)) {
       new Administrator(swarm).finishUpgrade();
       if (keepsDefaults) {
         KINDS.forEach(it -> ledger.mayHarm(it.name()));
@@ -252,7 +251,7 @@ public final class CarelessStory {
       case ACTIVATE -> makeAvailable(host, "active");
       case MOVE -> data.move(kind.name());
       case CANCEL_MOVE ->
-          swarm.view().shared().moves().newest().stream()
+          swarm.view().shared().moves().newestFirst().stream()
               .limit(1)
               .forEach(
                   id ->

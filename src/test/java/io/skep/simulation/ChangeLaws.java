@@ -85,7 +85,7 @@ final class ChangeLaws {
             before.services().get(id).value().revision()
                 == after.services().get(id).value().revision();
         if (!same) {
-          updated(past(id), was, is, logged, before.format());
+          updated(past(id), was, is, logged, before.storageFormat());
         }
       }
       case ServiceRolledBack back -> rolledBack(past(id), was, back, logged);

@@ -23,7 +23,7 @@ import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.CanaryPolicy;
 import io.skep.model.spec.ServiceSpec;
@@ -41,10 +41,10 @@ import io.skep.orchestrator.oneoff.RunRequest;
 import io.skep.orchestrator.runtime.PlannedCommands;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
-import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.WhatIf;
+import io.skep.whatif.WhatIfChanges;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -108,8 +108,8 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
         .map(Forecast.Action::kind)
         .containsExactly(Forecast.Action.Kind.STOP, Forecast.Action.Kind.START);
     assertThat(outcome.actions())
-        .allMatch(move -> node.equals(move.node()) && move.leftBehind().isEmpty());
-    assertThat(outcome.finalView().service(id).orElseThrow().value().hasSettled()).isTrue();
+        .allMatch(move -> node.equals(move.node()) && move.volumesLeftBehind().isEmpty());
+    assertThat(outcome.finalView().service(id).orElseThrow().value().hasNoOpenUpdate()).isTrue();
   }
 
   @Test
@@ -124,7 +124,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     assertThat(outcome.actions())
         .map(Forecast.Action::kind)
         .containsExactly(Forecast.Action.Kind.STOP, Forecast.Action.Kind.START);
-    assertThat(outcome.actions()).allMatch(move -> move.leftBehind().isEmpty());
+    assertThat(outcome.actions()).allMatch(move -> move.volumesLeftBehind().isEmpty());
     assertThat(outcome.duration()).isLessThan(Duration.ofMinutes(1));
   }
 
@@ -133,7 +133,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     pool(4);
     ServiceId id = started(inPool(Specs.replicated("db", 4)));
     NodeId fresh = join("n4");
-    assertThat(Rebalancing.obstacle(swarm.view(), id, false)).isEmpty();
+    assertThat(Rebalancing.skipReason(swarm.view(), id, false)).isEmpty();
     Rebalancing plan =
         Rebalancing.of(swarm.view(), id, swarm.user(), this::nextTask, ForecastBudget.UNTIMED)
             .orElseThrow();
@@ -158,7 +158,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     swarm.update(id, spec.withImage("db:2"));
     pass(20);
     RecordedPeriod time = WhatIfTest.after(swarm.commands().log(), from, swarm.clock().instant());
-    assertThat(WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, _ -> {}).fidelity())
+    assertThat(WhatIf.analyze(time, WhatIfChanges.NONE, Limits.DEFAULT, _ -> {}).fidelity())
         .isEqualTo(new Report.Fidelity(3, 3));
   }
 
@@ -201,7 +201,7 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
     run(id);
     pass(1);
     Volume volume = swarm.view().shared().volumes().get(spare).orElseThrow();
-    assertThat(volume.activeAttachments()).hasSize(1);
+    assertThat(volume.attachmentsWithAccess()).hasSize(1);
     assertThat(volume.keepers()).isEmpty();
   }
 
@@ -324,6 +324,6 @@ final class ClusterVolumeFlowsTest extends InstantDriverBench {
         index -> SwarmView.empty().applyAll(log.subList(0, (int) index - 1)),
         swarm.view(),
         swarm.view(),
-        Masking.ON);
+        SecretMasking.ON);
   }
 }

@@ -30,12 +30,12 @@ final class CommandTypes {
       Map.of(
           "the orchestrator and the scheduler",
           Set.of(
-              ServiceCommand.FallBackService.class,
+              ServiceCommand.RollBackFailedUpdate.class,
               ServiceCommand.SetUpdateStatus.class,
               TaskCommand.CreateTask.class,
               TaskCommand.AssignTask.class,
-              TaskCommand.SettleTaskStatus.class,
-              TaskCommand.DesireTaskState.class,
+              TaskCommand.SetTaskStatus.class,
+              TaskCommand.SetDesiredState.class,
               TaskCommand.RemoveTask.class,
               ClusterCommand.FinishRootRotation.class),
           "the orchestrator, and the users of a CanaryStory",
@@ -46,21 +46,24 @@ final class CommandTypes {
               TaskCommand.ReportTaskStatuses.class,
               NodeCommand.DescribeNode.class,
               NodeCommand.SetNodeAddress.class,
-              NodeCommand.ReportRepairs.class,
+              NodeCommand.ReportNetworkRepairs.class,
               NodeCommand.SetNodeConditions.class,
               NetworkCommand.ObserveContainer.class),
           "the leader's other duties",
           Set.of(
               NodeCommand.SetNodeStatus.class,
               NodeCommand.SetManagerStatus.class,
-              SubscriptionCommand.GiveUp.class,
+              SubscriptionCommand.MarkUndelivered.class,
               SubscriptionCommand.StopDelivery.class,
               SubscriptionCommand.FinishRedelivery.class,
               HistoryRemoved.class,
               HistoryArchived.class,
               StateRecorded.class),
           "the leader, while it carries out another command",
-          Set.of(ServiceCommand.Addressed.class, ServiceCommand.Plain.class, CommandRefused.class));
+          Set.of(
+              ServiceCommand.WithAddresses.class,
+              ServiceCommand.InOldFormat.class,
+              CommandRefused.class));
 
   private CommandTypes() {}
 

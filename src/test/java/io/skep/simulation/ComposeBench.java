@@ -122,7 +122,7 @@ final class ComposeBench {
             found.put(stacks.node(name), host.answer(asked));
           }
         });
-    return checks.complete(new Inventories(found, silent, old));
+    return checks.completeDraft(new Inventories(found, silent, old));
   }
 
   /** Returns the hosts of a service's tasks that are meant to run. */

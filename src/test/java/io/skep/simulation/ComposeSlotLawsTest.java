@@ -177,7 +177,7 @@ final class ComposeSlotLawsTest {
     bench.swarm.run(Duration.ofMinutes(1));
     assertThat(running("app").createdAt()).isAfter(first.createdAt());
     assertThat(running("app").addresses()).as("in its container").isEqualTo(first.addresses());
-    assertThat(NetworkFeed.all(bench.swarm.view()).tasks())
+    assertThat(NetworkFeed.fullState(bench.swarm.view()).tasks())
         .flatMap(NetworkUpdate.TaskEndpoint::aliases)
         .as("the names of first slots lead only to the virtual IPs, which last")
         .contains("s-pair-2")
@@ -249,7 +249,7 @@ final class ComposeSlotLawsTest {
   /** The nodes learn of each change, and an address leads to one place. */
   private void checkFeed(SwarmView before, SwarmView after, LoggedEvent event) {
     put(NetworkFeed.changes(before, after, List.of(event)), fed);
-    NetworkUpdate all = NetworkFeed.all(after);
+    NetworkUpdate all = NetworkFeed.fullState(after);
     assertThat(fed).isEqualTo(put(all, new HashMap<>()));
     List<String> addresses = new ArrayList<>();
     all.tasks().forEach(task -> addresses.addAll(task.addresses().values()));

@@ -155,7 +155,7 @@ final class Crowd {
     ServiceCommand command =
         switch (chance.below(5)) {
           case 0 -> new ServiceCommand.RollBackService(now.revision(), back);
-          case 1 -> new ServiceCommand.FallBackService(now.revision(), back);
+          case 1 -> new ServiceCommand.RollBackFailedUpdate(now.revision(), back);
           case 2 -> new ServiceCommand.RemoveService();
           default ->
               new ServiceCommand.UpdateService(

@@ -73,7 +73,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
       if (event.isPresent()
           && swarm
                   .users()
-                  .data(swarm.newId(), event.get(), swarm.user())
+                  .recordVolumeData(swarm.newId(), event.get(), swarm.user())
                   .toCompletableFuture()
                   .getNow(null)
               instanceof CommandResult.Done) {
@@ -91,7 +91,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
     if (it.copy().equals(it.volume())) {
       return Optional.of(event);
     }
-    if (host.node.engine().users(it.volume()).stream().anyMatch(VolumeSurvey.User::running)) {
+    if (host.node.engine().volumeUsers(it.volume()).stream().anyMatch(VolumeSurvey.User::running)) {
       return Optional.empty();
     }
     Optional<String> aside = host.setAside(it.volume(), "replaced-" + swarm.newId());
@@ -107,13 +107,14 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
     LocalData data = new LocalData(swarm.view());
     Map<NodeId, VolumeSurvey> surveys =
         surveys(data.all().stream().map(VolumeRecord::name).distinct().toList());
-    for (CopyRemoval removal : CopyRemoval.of(data, "")) {
+    for (CopyRemoval removal : CopyRemoval.candidates(data, "")) {
       VolumeRecord copy = removal.copy();
       HostDisk host = disks.reach(data.currentNode(copy.host())).orElse(null);
       if (removal.obstacle(surveys).isEmpty()
           && !removal.isUnreachable()
           && host != null
-          && host.node.engine().users(copy.name()).stream().noneMatch(VolumeSurvey.User::running)) {
+          && host.node.engine().volumeUsers(copy.name()).stream()
+              .noneMatch(VolumeSurvey.User::running)) {
         HostDisk.Stored removed = host.volumes().remove(copy.name());
         Laws.hold(
             HostDisks.LAST_COPY,

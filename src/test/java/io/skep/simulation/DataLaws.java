@@ -138,7 +138,7 @@ final class DataLaws {
       if (order instanceof PlannedCommand.ToTask to) {
         if (to.command() instanceof TaskCommand.CreateTask create) {
           filled.add(service.name() + "." + create.task().slot());
-        } else if (to.command() instanceof TaskCommand.DesireTaskState desire
+        } else if (to.command() instanceof TaskCommand.SetDesiredState desire
             && desire.desired() == TaskState.REMOVE) {
           dropped.add(slot(view.tasks().get(to.id()).value()));
         }

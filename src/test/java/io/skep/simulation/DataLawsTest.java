@@ -281,7 +281,7 @@ final class DataLawsTest extends LawBench {
     DataEvent seen =
         new DataEvent.VolumeSeen(
             DataEvent.Target.of(first, first.host()), "disk-2", CopyState.FILLED, false);
-    var _ = swarm.commands().data("seen", seen, swarm.user());
+    var _ = swarm.commands().recordVolumeData("seen", seen, swarm.user());
     assertThat(DataRepairs.olderCopies(new LocalData(swarm.view()), "db", 1))
         .extracting(copy -> copy.host().id())
         .containsExactly(other, home);
@@ -337,12 +337,12 @@ final class DataLawsTest extends LawBench {
     VolumeRecord record = new LocalData(swarm.view()).find(home, "data").orElseThrow();
     DataEvent lost =
         new DataEvent.VolumeLost(DataEvent.Target.of(record, record.host()), CopyState.MOVED, "n2");
-    var _ = swarm.commands().data("lost", lost, swarm.user());
+    var _ = swarm.commands().recordVolumeData("lost", lost, swarm.user());
     LocalData before = new LocalData(swarm.view());
     new DataRepairs(before, before.service("db").orElseThrow())
         .revertToCopy(1L, other)
         .events()
-        .forEach(event -> swarm.commands().data("returned", event, swarm.user()));
+        .forEach(event -> swarm.commands().recordVolumeData("returned", event, swarm.user()));
     LocalData data = new LocalData(swarm.view());
     ExpectedVolumes expected = new ExpectedVolumes(data);
     assertThat(
@@ -389,13 +389,16 @@ final class DataLawsTest extends LawBench {
     swarm.availability(home, "drain");
     runsOn(other);
     assertThat(DrainProgress.of(swarm.view(), home, swarm.clock().instant()).orElseThrow().tasks())
-        .extracting(DrainProgress.Departure::reason)
+        .extracting(DrainProgress.TaskProgress::reason)
         .containsOnlyOnce("its data stay behind in volume data");
     assertThat(DataGroup.neededOn(swarm.view(), home))
         .singleElement()
         .matches(
             group -> group.obstacle().startsWith("it has started elsewhere without volume data"));
-    var _ = swarm.commands().data("accepted", new DataEvent.LossAccepted("db"), swarm.user());
+    var _ =
+        swarm
+            .commands()
+            .recordVolumeData("accepted", new DataEvent.LossAccepted("db"), swarm.user());
     assertThat(DataGroup.neededOn(swarm.view(), home)).isEmpty();
   }
 
@@ -418,7 +421,7 @@ final class DataLawsTest extends LawBench {
     }
     report("db", CopyState.FILLED, id);
     LocalData data = new LocalData(swarm.view());
-    assertThat(data.hasUnresolvedLoss(data.of("db").getFirst().users().getFirst()))
+    assertThat(data.hasUnresolvedLoss(data.recordsOf("db").getFirst().users().getFirst()))
         .isEqualTo(isFault);
   }
 
@@ -427,11 +430,11 @@ final class DataLawsTest extends LawBench {
   }
 
   private void report(String service, CopyState state, String id) {
-    for (VolumeRecord record : new LocalData(swarm.view()).of(service)) {
+    for (VolumeRecord record : new LocalData(swarm.view()).recordsOf(service)) {
       var _ =
           swarm
               .commands()
-              .data(
+              .recordVolumeData(
                   service + record.host().hostname() + record.version(),
                   new DataEvent.VolumeSeen(
                       DataEvent.Target.of(record, record.host()), id, state, false),
@@ -479,7 +482,7 @@ final class DataLawsTest extends LawBench {
     update(DB.replicas(2).mounting(DATA));
     update(DB.mounting(DATA));
     reportFiles();
-    assertThat(new LocalData(swarm.view()).of("db"))
+    assertThat(new LocalData(swarm.view()).recordsOf("db"))
         .extracting(VolumeRecord::state)
         .containsExactly(CopyState.FILLED, CopyState.FILLED);
     ServiceId backup = swarm.create(Specs.job("backup", 1, 1).mounting(DATA));
@@ -497,17 +500,17 @@ final class DataLawsTest extends LawBench {
     reportFiles();
     swarm.remove(db);
     swarm.settle(LONG);
-    assertThat(DataRisks.warnings(swarm.view(), DB.mounting(DATA)))
+    assertThat(DataRisks.planWarnings(swarm.view(), DB.mounting(DATA)))
         .noneMatch(it -> it.contains("former replica"));
     VolumeRecord first = new LocalData(swarm.view()).find(home, "data").orElseThrow();
     var _ =
         swarm
             .commands()
-            .data(
+            .recordVolumeData(
                 "gone",
                 new DataEvent.VolumeDropped(DataEvent.Target.of(first, first.host())),
                 swarm.user());
-    assertThat(DataRisks.warnings(swarm.view(), DB.mounting(DATA)))
+    assertThat(DataRisks.planWarnings(swarm.view(), DB.mounting(DATA)))
         .anyMatch(it -> it.contains("its former replica 2, in volume data on n2"));
   }
 
@@ -690,7 +693,7 @@ final class DataLawsTest extends LawBench {
     runsOn(other);
     assertThat(warnings())
         .containsExactly("starts without its data: volume data is on n1 (drained)")
-        .containsExactly(LeftData.describe(plan.get(db).actions().getLast().leftBehind()));
+        .containsExactly(LeftData.describe(plan.get(db).actions().getLast().volumesLeftBehind()));
   }
 
   @Test
@@ -716,7 +719,7 @@ final class DataLawsTest extends LawBench {
                     () -> new TaskId(ids.next()),
                     ForecastBudget.UNTIMED)
                 .actions())
-        .flatMap(Forecast.Action::leftBehind)
+        .flatMap(Forecast.Action::volumesLeftBehind)
         .containsExactly(new LeftData("data", home, "n1", "moved by skep rebalance", false));
   }
 

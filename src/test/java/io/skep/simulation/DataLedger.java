@@ -106,7 +106,7 @@ final class DataLedger {
                 Laws.hold(
                     ONE_WRITER,
                     stored.isEmpty()
-                        || !swarm.view().has(Default.ONE_WRITER)
+                        || !swarm.view().hasAdopted(Default.ONE_WRITER)
                         || writers(disk, volume(task))
                                 .filter(name -> !name.startsWith(UNGATED))
                                 .count()
@@ -124,7 +124,7 @@ final class DataLedger {
   }
 
   private static Stream<String> writers(HostDisk disk, String volume) {
-    return disk.node.engine().users(volume).stream()
+    return disk.node.engine().volumeUsers(volume).stream()
         .filter(VolumeSurvey.User::running)
         .map(VolumeSurvey.User::container);
   }
@@ -191,7 +191,7 @@ final class DataLedger {
 
   /** Holds a prune against the rows of existing services that no other volume has. */
   void pruned(Set<Long> lost) {
-    if (!swarm.view().has(Default.SPARED_VOLUMES)) {
+    if (!swarm.view().hasAdopted(Default.SPARED_VOLUMES)) {
       return;
     }
     Set<Long> last = new HashSet<>(lost);

@@ -66,7 +66,7 @@ final class Deployments {
     // Format 2 cannot store what only notes a file's replicas, so the first deploy after it does.
     boolean notes =
         inOldFormat.contains(id)
-            && swarm.view().format() > 2
+            && swarm.view().storageFormat() > 2
             && service(id).revision() == before.revision();
     if (unchanged && ChangeLaws.isAutomated(spec) && !(done && notes)) {
       Laws.hold(
@@ -101,7 +101,7 @@ final class Deployments {
     ServiceSpec spec = service(id).spec();
     files.put(id, file);
     untouched.put(id, spec);
-    var _ = swarm.view().format() > 2 ? inOldFormat.remove(id) : inOldFormat.add(id);
+    var _ = swarm.view().storageFormat() > 2 ? inOldFormat.remove(id) : inOldFormat.add(id);
     Long named = file.replicas();
     if (named != null && ChangeLaws.isAutoscaled(spec) && ChangeLaws.within(spec, named) != named) {
       reached.accept(Situation.REPLICAS_ASKED_BEYOND_LIMITS);

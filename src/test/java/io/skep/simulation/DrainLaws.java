@@ -31,7 +31,7 @@ final class DrainLaws {
   private DrainLaws() {}
 
   static void plan(SwarmView view, ServiceId id, Plan plan, Instant now) {
-    Service service = view.service(id).map(entry -> entry.value().stable()).orElse(null);
+    Service service = view.service(id).map(entry -> entry.value().withoutCanaries()).orElse(null);
     if (service == null || view.nodes().values().stream().noneMatch(it -> it.value().isDrained())) {
       return;
     }
@@ -58,7 +58,7 @@ final class DrainLaws {
             && isLeaving(view, create.task().replaces(), now)) {
           begun +=
               stopped.stream().anyMatch(it -> it.value().slot() == create.task().slot()) ? 0 : 1;
-        } else if (command.equals(new TaskCommand.DesireTaskState(TaskState.SHUTDOWN))
+        } else if (command.equals(new TaskCommand.SetDesiredState(TaskState.SHUTDOWN))
             && isLeaving(view, task, now)
             && Past.task(view, task).revision() <= service.revision()
             && cause == view.nodes().get(Past.task(view, task).nodeId()).desiredIndex()) {
@@ -91,7 +91,7 @@ final class DrainLaws {
         && task.isRunnable()
         && task.state() == TaskState.RUNNING
         && Moves.moveStopping(view, task).isEmpty()
-        && view.shared().homes().pendingReturnIndex(task).isEmpty()
+        && view.shared().homes().switchBackIndex(task).isEmpty()
         && NodeDrain.of(view, task.nodeId()).filter(drain -> !drain.isOver(now)).isPresent();
   }
 
@@ -100,7 +100,7 @@ final class DrainLaws {
     if (service.spec().mode().global() != null) {
       Laws.hold(
           "global services leave last",
-          !Eligibility.meets(
+          !Eligibility.meetsConstraints(
                   task.nodeId(),
                   Past.node(view, task.nodeId()),
                   service.spec().taskTemplate().placement())
@@ -137,7 +137,7 @@ final class DrainLaws {
     Task old = replacement.replaces() == null ? null : Past.task(view, replacement.replaces());
     return old != null
         && NodeDrain.of(view, old.nodeId()).isPresent()
-        && mayRunTwice(view, view.services().get(old.serviceId()).value().stable(), old);
+        && mayRunTwice(view, view.services().get(old.serviceId()).value().withoutCanaries(), old);
   }
 
   private static boolean mayRunTwice(SwarmView view, Service service, Task task) {

@@ -15,8 +15,8 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.orchestrator.DrainForecast;
 import io.skep.orchestrator.DrainProgress;
-import io.skep.orchestrator.DrainProgress.Departure;
 import io.skep.orchestrator.DrainProgress.Phase;
+import io.skep.orchestrator.DrainProgress.TaskProgress;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.ForecastBudget;
 import io.skep.orchestrator.Plan;
@@ -109,7 +109,7 @@ final class DrainLawsTest extends LawBench {
     assertThat(places()).hasSize(replicas).containsOnly(second);
     assertThat(serving.getMin()).isEqualTo(fewest);
     assertThat(alive.getMax()).isEqualTo(most);
-    assertThat(progress().tasks()).extracting(Departure::phase).containsOnly(Phase.MOVED);
+    assertThat(progress().tasks()).extracting(TaskProgress::phase).containsOnly(Phase.MOVED);
     assertThat(swarm.service(web).updateStatus()).isNull();
   }
 
@@ -140,8 +140,8 @@ final class DrainLawsTest extends LawBench {
         .allSatisfy(
             stop ->
                 assertThat(Duration.between(begun, Past.task(swarm.view(), stop.task()).endedAt()))
-                    .isCloseTo(stop.after(), Duration.ofSeconds(3)));
-    assertThat(plan.get(agent).actions().getFirst().after()).isGreaterThanOrEqualTo(MINUTE);
+                    .isCloseTo(stop.delay(), Duration.ofSeconds(3)));
+    assertThat(plan.get(agent).actions().getFirst().delay()).isGreaterThanOrEqualTo(MINUTE);
   }
 
   @Test
@@ -218,7 +218,7 @@ final class DrainLawsTest extends LawBench {
     assertThat(places())
         .hasSize(replicas)
         .allMatch(node -> Past.node(swarm.view(), node).isActive());
-    assertThat(swarm.service(web).hasSettled()).isTrue();
+    assertThat(swarm.service(web).hasNoOpenUpdate()).isTrue();
   }
 
   @ParameterizedTest
@@ -232,7 +232,7 @@ final class DrainLawsTest extends LawBench {
     pass(LONG);
     assertThat(places()).isEmpty();
     assertThat(progress().isDone()).isTrue();
-    assertThat(progress().tasks()).filteredOn(Departure::overdue).hasSize(1);
+    assertThat(progress().tasks()).filteredOn(TaskProgress::overdue).hasSize(1);
   }
 
   @Test
@@ -266,11 +266,11 @@ final class DrainLawsTest extends LawBench {
     Specs specs = web(replicas, order, 1, 0);
     start(specs.build());
     swarm.update(web, specs.image("bad:1").build());
-    runUntil(() -> swarm.service(web).hasPaused());
+    runUntil(() -> swarm.service(web).hasPausedUpdate());
     drain(MINUTE.multipliedBy(2));
     assertThat(places()).isNotEmpty().containsOnly(second);
     assertThat(serving.getMin()).isPositive();
-    assertThat(swarm.service(web).hasPaused()).isTrue();
+    assertThat(swarm.service(web).hasPausedUpdate()).isTrue();
   }
 
   @Test
@@ -300,7 +300,7 @@ final class DrainLawsTest extends LawBench {
             .mounting(Specs.volume("data"))
             .withLabel(DataPolicy.LABEL, "never"));
     drain(MINUTE);
-    assertThat(progress().tasks()).extracting(Departure::phase).containsExactly(Phase.STOPPED);
+    assertThat(progress().tasks()).extracting(TaskProgress::phase).containsExactly(Phase.STOPPED);
     swarm.availability(first, "active");
     pass(MINUTE);
     assertThat(places()).containsExactly(first);

@@ -93,7 +93,7 @@ final class ForecastTest {
     swarm.settle(LONG);
     Forecast.Outcome foretold = update(id, spec.image("alpine:2").build());
     assertThat(foretold.actions().stream().filter(move -> move.kind() == Action.Kind.START))
-        .extracting(Action::after)
+        .extracting(Action::delay)
         .containsExactly(
             Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10), Duration.ofSeconds(10));
     assertThat(foretold.finalView().service(id).orElseThrow().value().updateStatus())

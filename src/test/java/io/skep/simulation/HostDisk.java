@@ -166,14 +166,16 @@ final class HostDisk implements VolumeStore, VolumeDisk {
 
   @Override
   public void removeIfUnused(String name) {
-    if (node.engine().users(name).isEmpty()) {
+    if (node.engine().volumeUsers(name).isEmpty()) {
       volumes().remove(name);
     }
   }
 
   @Override
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
-    return names.stream().distinct().collect(Collectors.toMap(name -> name, node.engine()::users));
+    return names.stream()
+        .distinct()
+        .collect(Collectors.toMap(name -> name, node.engine()::volumeUsers));
   }
 
   @Override

@@ -112,7 +112,7 @@ final class HostDisks implements MoveDisks {
                                               .eventsFor(records, findings)) {
                                         leader
                                             .commands()
-                                            .data(
+                                            .recordVolumeData(
                                                 swarm.newId(),
                                                 event,
                                                 new Meta(
@@ -147,7 +147,7 @@ final class HostDisks implements MoveDisks {
                       100,
                       1,
                       "",
-                      node.engine().users(name));
+                      node.engine().volumeUsers(name));
                 })
             .toList(),
         1_000_000,
@@ -161,7 +161,7 @@ final class HostDisks implements MoveDisks {
 
   private static boolean isUsed(SimulatedNode node, List<String> names) {
     return names.stream()
-        .flatMap(name -> node.engine().users(name).stream())
+        .flatMap(name -> node.engine().volumeUsers(name).stream())
         .anyMatch(VolumeSurvey.User::running);
   }
 

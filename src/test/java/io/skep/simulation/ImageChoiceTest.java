@@ -364,7 +364,7 @@ final class ImageChoiceTest {
 
   @Test
   void duringAnUpgradeAnImageGoesByItsNameAndABuildIsRefused() {
-    BuildBench earlier = new BuildBench(Seeds.generator(1), Release.THIRD.format());
+    BuildBench earlier = new BuildBench(Seeds.generator(1), Release.V0_3.format());
     Stream.of("m1", "n1", "n2", "n3").forEach(host -> earlier.build(host, ONE));
     earlier.stacks.deploy(SHOP);
     assertThat(earlier.image()).isEqualTo("shop:latest");

@@ -206,7 +206,8 @@ final class ImageDeliveryTest {
    */
   private String errorWithout(NodeId silent, Set<NodeId> targets) {
     SwarmView view = bench.swarm.view();
-    ImageDelivery delivery = new ImageDelivery(ONE, targets, ImageDelivery.Copies.TWO, List.of());
+    ImageDelivery delivery =
+        new ImageDelivery(ONE, targets, ImageDelivery.MinCopies.TWO, List.of());
     int silences = 0;
     while (true) {
       switch (delivery.next(view)) {

@@ -8,8 +8,8 @@ import io.skep.command.admission.DeploymentRules;
 import io.skep.command.admission.ManagerRules;
 import io.skep.command.admission.MoveRules;
 import io.skep.command.admission.NetworkRules;
-import io.skep.command.admission.PayloadUseRules;
 import io.skep.command.admission.Quorum;
+import io.skep.command.admission.SecretConfigRules;
 import io.skep.command.admission.ServiceRules;
 import io.skep.command.admission.SubscriptionRules;
 import io.skep.command.admission.VolumeRules;
@@ -164,14 +164,14 @@ public class InMemoryCommands implements Commands {
   @Override
   public CompletionStage<CommandResult> secret(SecretId id, PayloadCommand command, Meta meta) {
     return judged(
-        PayloadUseRules.of(id, command),
+        SecretConfigRules.of(id, command),
         () -> decide("secret|" + id, new SecretDecider(id.value()), command, meta));
   }
 
   @Override
   public CompletionStage<CommandResult> config(ConfigId id, PayloadCommand command, Meta meta) {
     return judged(
-        PayloadUseRules.of(id, command),
+        SecretConfigRules.of(id, command),
         () -> decide("config|" + id, new ConfigDecider(id.value()), command, meta));
   }
 
@@ -232,18 +232,19 @@ public class InMemoryCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> request(String id, RequestCommand command, Meta meta) {
+  public CompletionStage<CommandResult> idempotentRequest(
+      String id, RequestCommand command, Meta meta) {
     return decide("request|" + id, new RequestDecider(), command, meta);
   }
 
   @Override
-  public CompletionStage<CommandResult> refusal(
+  public CompletionStage<CommandResult> recordRefusal(
       String requestId, CommandRefused refused, Meta meta) {
     return CompletableFuture.completedFuture(new CommandResult.Done(false));
   }
 
   @Override
-  public CompletionStage<CommandResult> history(HistoryEvent event, Meta meta) {
+  public CompletionStage<CommandResult> recordRetention(HistoryEvent event, Meta meta) {
     return decide("history|" + event.entityId(), new RetentionDecider(), event, meta);
   }
 
@@ -272,7 +273,7 @@ public class InMemoryCommands implements Commands {
         switch (decider.decide(state, command)) {
           case Decision.Accepted<E> accepted ->
               store(id, decider, state, accepted.events(), stamp.apply(meta));
-          case Decision.Refused<E> refused -> new CommandResult.Refused(refused.why());
+          case Decision.Refused<E> refused -> new CommandResult.Refused(refused.rejection());
         });
   }
 
@@ -293,17 +294,17 @@ public class InMemoryCommands implements Commands {
   }
 
   @Override
-  public CompletionStage<CommandResult> access(AccessEvent change, Meta meta) {
+  public CompletionStage<CommandResult> changeAccess(AccessEvent change, Meta meta) {
     return decide("access|policy", new PolicyDecider(), change, meta);
   }
 
   @Override
-  public CompletionStage<CommandResult> exec(String id, ContainerEntered entered, Meta meta) {
+  public CompletionStage<CommandResult> recordExec(String id, ContainerEntered entered, Meta meta) {
     return decide("exec|" + id, new SingleEventDecider<ContainerEntered>(), entered, meta);
   }
 
   @Override
-  public CompletionStage<CommandResult> data(String id, DataEvent event, Meta meta) {
+  public CompletionStage<CommandResult> recordVolumeData(String id, DataEvent event, Meta meta) {
     return judged(
         DataRules.of(event), () -> decide("data|" + id, new SingleEventDecider<>(), event, meta));
   }

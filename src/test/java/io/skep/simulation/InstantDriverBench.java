@@ -132,7 +132,7 @@ abstract class InstantDriverBench extends LawBench {
         carryOut(new VolumePlanner());
         swarm.view().shared().volumes().all().keySet().stream()
             .flatMap(id -> VolumeCalls.due(swarm.view(), id).stream())
-            .forEach(call -> send(call.volume(), call.record(answer(call))));
+            .forEach(call -> send(call.volume(), call.recordCommand(answer(call))));
         if (before == swarm.view().index()) {
           swarm.agents().step();
         }
@@ -184,7 +184,7 @@ abstract class InstantDriverBench extends LawBench {
             "waiting for volume data: it is being detached from n2",
             null,
             null);
-    swarm.commands().task(id, new TaskCommand.SettleTaskStatus(status), swarm.user());
+    swarm.commands().task(id, new TaskCommand.SetTaskStatus(status), swarm.user());
   }
 
   /** Lets the managers work, and no agent. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -51,7 +51,7 @@ final class InterruptedUpdateTest {
                 task -> swarm.view().task(task).orElseThrow().value().state() == TaskState.REJECTED)
             .findFirst()
             .orElseThrow();
-    swarm.commands().task(failed, new DesireTaskState(TaskState.SHUTDOWN), swarm.user());
+    swarm.commands().task(failed, new SetDesiredState(TaskState.SHUTDOWN), swarm.user());
     swarm.settle(LONG);
     assertThat(Objects.requireNonNull(swarm.service(id).updateStatus()).state())
         .isEqualTo("paused");
@@ -180,7 +180,7 @@ final class InterruptedUpdateTest {
             .filter(task -> swarm.view().task(task).orElseThrow().value().revision() == 2)
             .findFirst()
             .orElseThrow();
-    swarm.commands().task(removed, new DesireTaskState(TaskState.REMOVE), swarm.user());
+    swarm.commands().task(removed, new SetDesiredState(TaskState.REMOVE), swarm.user());
     while (swarm.view().task(removed).orElseThrow().value().state() == TaskState.RUNNING) {
       swarm.agents().step();
     }

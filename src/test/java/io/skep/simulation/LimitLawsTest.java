@@ -108,7 +108,7 @@ final class LimitLawsTest {
 
     assertThat(removed(LIMITS.with(Limit.ENDED_TASKS, 20), id)).isZero();
     assertThat(removed(LIMITS.with(Limit.ENDED_TASKS, 12), id)).isEqualTo(20 - 2 * 12 / 4);
-    long spec = Size.of(swarm.service(id).spec()).memory();
+    long spec = Size.of(swarm.service(id).spec()).heapBytes();
     assertThat(removed(LIMITS.with(Limit.SWARM_MEMORY, 7 * spec), id)).isEqualTo(22 - 2 * 7);
     assertThat(removed(LIMITS.with(Limit.SWARM_MEMORY, spec), id)).isEqualTo(22 - 2 * 5);
   }
@@ -128,7 +128,7 @@ final class LimitLawsTest {
     Scheduler scheduler = Scheduler.of(swarm.view());
     DryRunSwarm trial =
         new DryRunSwarm(
-            swarm.view(), (before, after, event) -> scheduler.follow(after, List.of(event)));
+            swarm.view(), (before, after, event) -> scheduler.applyEvents(after, List.of(event)));
     Stream.of(many, one)
         .flatMap(id -> plan(LIMITS, id).stream())
         .forEach(order -> trial.execute(order, "test", now));
@@ -139,7 +139,7 @@ final class LimitLawsTest {
         .extracting(waiting -> trial.view().task(waiting.task()).orElseThrow().value().serviceId())
         .containsExactly(many, one, many);
     for (TaskId task : trial.view().tasksOf(many)) {
-      trial.send(task, new TaskCommand.DesireTaskState(TaskState.REMOVE), swarm.user());
+      trial.send(task, new TaskCommand.SetDesiredState(TaskState.REMOVE), swarm.user());
     }
     assertThat(reasons.take(100)).isEmpty();
     assertThat(reasons.isEmpty()).isTrue();

@@ -55,7 +55,7 @@ final class MaintenanceTest {
                 .orElseThrow()
                 .tasks())
         .allMatch(each -> each.stays() || each.phase() == DrainProgress.Phase.MOVED)
-        .filteredOn(DrainProgress.Departure::stays)
+        .filteredOn(DrainProgress.TaskProgress::stays)
         .extracting(each -> each.task().serviceName())
         .containsExactly("s_agent", "s_db");
   }

@@ -179,7 +179,7 @@ public final class MoveStory extends SeededStory {
       case 5 -> join();
       case 6 -> disks.fill(node, chance.below(3) == 0);
       case 7 ->
-          swarm.view().shared().moves().newest().stream()
+          swarm.view().shared().moves().newestFirst().stream()
               .findFirst()
               .ifPresent(
                   id ->
@@ -275,7 +275,8 @@ public final class MoveStory extends SeededStory {
     List<String> before = running();
     boolean isCalm =
         unfinished().isEmpty()
-            && swarm.view().services().values().stream().allMatch(it -> it.value().hasSettled());
+            && swarm.view().services().values().stream()
+                .allMatch(it -> it.value().hasNoOpenUpdate());
     Optional<MoveId> move =
         from == null || !isCalm ? Optional.empty() : start(from, true, KINDS.getFirst());
     if (move.isPresent()) {

@@ -137,7 +137,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "start-first stops the old task first",
             "orchestrator/RollingUpdate",
-            "boolean overlaps = (isStartFirst() || waitsForData) && !needsRoom;",
+            "boolean overlaps = (isStartFirst() || waitsForData) && !needsOldResources;",
             "boolean overlaps = false;"),
         of(
             "an update goes on after failures",
@@ -148,8 +148,9 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a replacement does not wait for its delay",
             "orchestrator/RestartSupervisor",
-            "service.isDueElseWake(RestartBackoff.earliestStart(service.view(), task.entry()))",
-            "service.isDueElseWake(Instant.EPOCH)"),
+            "service.isDueElseSchedule(\n       "
+                + " RestartBackoff.earliestStart(service.view(), task.versioned()))",
+            "service.isDueElseSchedule(Instant.EPOCH)"),
         of(
             "a replacement does not wait for the old task to stop",
             "orchestrator/ServiceContext",
@@ -163,7 +164,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a drain does not wait for the replacement",
             "orchestrator/ReplicatedDrain",
-            "if (pace.canServeFor(replacement, old)) {",
+            "if (throttle.canServeFor(replacement, old)) {",
             "if (replacement.isWanted()) {"),
         of(
             "a drain stops the last replica",
@@ -172,7 +173,7 @@ record Mutation(String name, List<Patch> patches) {
             "return true ||"),
         of(
             "a drain ignores the parallelism",
-            "orchestrator/DrainPace",
+            "orchestrator/DrainThrottle",
             "config.parallelism() == 0",
             "true"),
         of(
@@ -217,7 +218,7 @@ record Mutation(String name, List<Patch> patches) {
             ""),
         of(
             "a secret goes while a service comes that names it",
-            "command/admission/PayloadUseRules",
+            "command/admission/SecretConfigRules",
             "Map.of(LockNames.object(kind, id), LockNames.REMOVED)",
             "Map.of(LockNames.object(kind, id), LockNames.USED)"),
         of(

@@ -105,7 +105,7 @@ final class NodeWorkTest {
 
   @Test
   void aNodeThatIsTooOldIsNotAsked() {
-    updateSlowly(Release.FIRST);
+    updateSlowly(Release.V0_1);
 
     assertThat(swarm.view().tasksOn(last.id())).isNotEmpty();
     assertThat(asked).isEmpty();

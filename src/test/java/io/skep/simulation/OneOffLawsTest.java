@@ -104,13 +104,13 @@ final class OneOffLawsTest {
     assertThat(plan.commands()).isEmpty();
     assertThat(planner.plan(swarm.view(), agent, plan.wakeAt()).commands()).hasSize(1);
     assertThat(DrainProgress.of(swarm.view(), node, now).orElseThrow().tasks())
-        .extracting(DrainProgress.Departure::reason)
+        .extracting(DrainProgress.TaskProgress::reason)
         .containsExactly(
             "global services leave last", "it is a command of skep run, and may finish");
     swarm
         .commands()
         .task(
-            new TaskId("task1"), new TaskCommand.DesireTaskState(TaskState.SHUTDOWN), swarm.user());
+            new TaskId("task1"), new TaskCommand.SetDesiredState(TaskState.SHUTDOWN), swarm.user());
     swarm.settle(SETTLED);
     assertThat(DrainProgress.of(swarm.view(), node, now).orElseThrow().isDone()).isTrue();
   }
@@ -130,7 +130,7 @@ final class OneOffLawsTest {
         ((Decision.Accepted<TaskCreated>) decide(service, slot, node)).events().getFirst();
     TaskId id = new TaskId("task" + count);
     swarm.commands().task(id, new TaskCommand.CreateTask(task), swarm.user());
-    swarm.commands().task(id, new TaskCommand.DesireTaskState(TaskState.RUNNING), swarm.user());
+    swarm.commands().task(id, new TaskCommand.SetDesiredState(TaskState.RUNNING), swarm.user());
     swarm.settle(SETTLED);
     return swarm.view().task(id).orElseThrow().value();
   }

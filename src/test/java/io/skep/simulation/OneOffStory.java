@@ -7,7 +7,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Decision;
 import io.skep.model.EntityKind;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -121,9 +121,9 @@ final class OneOffStory {
         TaskState state = swarm.view().task(id).map(task -> task.value().state()).orElse(null);
         if (RunOutcome.of(swarm.view(), id).isPresent()) {
           present.remove(id);
-          swarm.log().task(id, new TaskCommand.DesireTaskState(TaskState.REMOVE), swarm.user());
+          swarm.log().task(id, new TaskCommand.SetDesiredState(TaskState.REMOVE), swarm.user());
         } else if (state == TaskState.READY && started.add(id)) {
-          swarm.log().task(id, new TaskCommand.DesireTaskState(TaskState.COMPLETE), swarm.user());
+          swarm.log().task(id, new TaskCommand.SetDesiredState(TaskState.COMPLETE), swarm.user());
         } else if (state == TaskState.RUNNING && detached.contains(id)) {
           present.remove(id);
         }
@@ -138,7 +138,7 @@ final class OneOffStory {
         .forEach(
             (id, entry) -> {
               Task task = entry.value();
-              if (OneOff.isOneOff(task.serviceId()) && task.desired() != TaskState.REMOVE) {
+              if (OneOffNames.isOneOff(task.serviceId()) && task.desired() != TaskState.REMOVE) {
                 Laws.hold(
                     "a one-off task goes with its client",
                     present.contains(id)
@@ -156,7 +156,7 @@ final class OneOffStory {
     }
     TaskId id = new TaskId(event.id());
     Task task = after.task(id).map(Versioned::value).orElse(null);
-    if (task == null || !OneOff.isOneOff(task.serviceId())) {
+    if (task == null || !OneOffNames.isOneOff(task.serviceId())) {
       return;
     }
     excuse(after, id);
@@ -183,7 +183,7 @@ final class OneOffStory {
   /** The reason may be over by the time that the leader's command is stored. */
   private void excuse(SwarmView view, TaskId id) {
     Task task = view.task(id).orElseThrow().value();
-    if (view.service(OneOff.owner(task.serviceId())).isEmpty()
+    if (view.service(OneOffNames.originService(task.serviceId())).isEmpty()
         || (task.nodeId() != null
             && view.node(task.nodeId())
                 .filter(it -> !it.value().isDown() && !it.value().isDrained())

@@ -10,7 +10,7 @@ import io.skep.entity.service.ServiceEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.ForecastBudget;
@@ -141,7 +141,7 @@ final class Operator {
     int earlier = chance.below(specs.size());
     give(
         id,
-        new ServiceCommand.RevertService(
+        new ServiceCommand.RollBackToRevision(
             specs.get(earlier), earlier + 1, service(id).revision(), goingBack(), null),
         "revert");
   }
@@ -160,7 +160,7 @@ final class Operator {
     List<ServiceId> moved = new ArrayList<>();
     boolean all = chance.below(4) > 0;
     for (ServiceId id : all ? new TreeSet<>(swarm.view().services().keySet()) : Set.of(named)) {
-      if (Rebalancing.obstacle(swarm.view(), id, !all).isEmpty()) {
+      if (Rebalancing.skipReason(swarm.view(), id, !all).isEmpty()) {
         Rebalancing.of(
                 swarm.view(),
                 id,
@@ -186,7 +186,7 @@ final class Operator {
             index -> change.before(),
             swarm.view(),
             swarm.view(),
-            Masking.ON);
+            SecretMasking.ON);
     if (plan.conflicts().isEmpty()) {
       plan.steps().forEach(this::take);
     }

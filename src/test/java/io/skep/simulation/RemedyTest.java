@@ -295,7 +295,7 @@ final class RemedyTest {
     new DataRepairs(data, data.service("web").orElseThrow())
         .startEmpty(1L)
         .events()
-        .forEach(event -> swarm.log().data(swarm.newId(), event, swarm.user()));
+        .forEach(event -> swarm.log().recordVolumeData(swarm.newId(), event, swarm.user()));
     run(40);
     assertThat(why("web").nextCommands().getLast()).contains("--constraint-rm node.hostname==n1");
     deploy(web("web:1").mounting(Specs.volume("data")).withLabel(DataPolicy.LABEL, "never"));

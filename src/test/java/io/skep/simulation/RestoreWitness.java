@@ -9,7 +9,7 @@ import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
 import io.skep.model.NodeId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.FinishedLog;
@@ -87,7 +87,7 @@ final class RestoreWitness {
     EventHistory history = new FinishedLog(past.events().subList(0, (int) now.index())).history();
     List<LoggedEvent> chain = new CauseChain(history).chain(now, kind, id);
     return CauseReport.of(
-            now, chain, each -> log.history().viewBefore(log.view(), each), Masking.ON)
+            now, chain, each -> log.history().viewBefore(log.view(), each), SecretMasking.ON)
         .causes()
         .stream()
         .map(CauseReport.Line::text)

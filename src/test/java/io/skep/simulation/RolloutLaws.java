@@ -167,7 +167,7 @@ final class RolloutLaws {
    */
   private static void startsFirst(SwarmView view, Service service, PlannedCommand plannedCommand) {
     if (!(plannedCommand
-            instanceof PlannedCommand.ToTask(TaskId id, TaskCommand.DesireTaskState desire, long c))
+            instanceof PlannedCommand.ToTask(TaskId id, TaskCommand.SetDesiredState desire, long c))
         || desire.desired() != TaskState.SHUTDOWN) {
       return;
     }
@@ -180,7 +180,7 @@ final class RolloutLaws {
         || node.isDrained()
         || service.isStopped()
         || Moves.moveStopping(view, task).isPresent()
-        || view.shared().homes().pendingReturnIndex(task).isPresent()
+        || view.shared().homes().switchBackIndex(task).isPresent()
         || (task.spec().containerSpec().mounts() != null
             && service.spec().label("io.skep.data.move").filter("never"::equals).isPresent())
         || (CanaryLaws.mayBeOne(task)

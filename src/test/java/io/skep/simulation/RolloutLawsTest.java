@@ -2,7 +2,7 @@ package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -186,7 +186,7 @@ final class RolloutLawsTest {
         .commands()
         .service(
             id,
-            new RevertService(
+            new RollBackToRevision(
                 web("pause").build(),
                 1,
                 3,

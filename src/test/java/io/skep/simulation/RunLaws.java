@@ -95,7 +95,7 @@ final class RunLaws {
       reached.accept(Situation.RUN_REPLACED_BY_USER);
     }
     if (meta.principal().equals(Principal.system("cron"))) {
-      scheduled(job, timetable, meta.time(), before.format());
+      scheduled(job, timetable, meta.time(), before.storageFormat());
     }
     if (meta.time().isAfter(job.served) || isCorrected(job, meta.time())) {
       job.served = meta.time();

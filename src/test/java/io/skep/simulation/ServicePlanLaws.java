@@ -59,7 +59,7 @@ final class ServicePlanLaws {
           Laws.hold("a plan fills a slot once", filled.add(place), id, create);
           fillsWhatIsEmpty(view, create.task(), stopped(view, plan));
         }
-        case PlannedCommand.ToTask(TaskId task, TaskCommand.DesireTaskState desire, long cause) -> {
+        case PlannedCommand.ToTask(TaskId task, TaskCommand.SetDesiredState desire, long cause) -> {
           Versioned<Task> entry = view.tasks().get(task);
           Laws.hold(
               "a plan is for its own service alone",
@@ -83,7 +83,7 @@ final class ServicePlanLaws {
     for (PlannedCommand plannedCommand : plan.commands()) {
       if (plannedCommand
               instanceof
-              PlannedCommand.ToTask(TaskId id, TaskCommand.DesireTaskState desire, long c)
+              PlannedCommand.ToTask(TaskId id, TaskCommand.SetDesiredState desire, long c)
           && desire.desired().isAfter(TaskState.COMPLETE)
           && view.tasks().get(id) != null) {
         stopped.add(view.tasks().get(id));
@@ -169,7 +169,7 @@ final class ServicePlanLaws {
 
   static boolean isStartFirst(SwarmView view, Task task) {
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
-    UpdateConfig config = service == null ? null : config(service.stable());
+    UpdateConfig config = service == null ? null : config(service.withoutCanaries());
     return config != null && "start-first".equals(config.order());
   }
 

@@ -119,7 +119,7 @@ final class SimulatedLeader {
     for (LoggedEvent event : events) {
       concerns.forEach(concern -> concern.follow(seen, view, event));
     }
-    scheduler.follow(view, events);
+    scheduler.applyEvents(view, events);
     dispatcher.follow(view, events);
     seen = view;
     poke();
@@ -202,7 +202,7 @@ final class SimulatedLeader {
                 concerns.stream().map(Concern::nextWake),
                 Stream.of(
                     scheduler
-                        .wakeAt()
+                        .nextDeadline()
                         .map(at -> time.instant().plus(Duration.between(ofView(), at)))))
             .flatMap(Optional::stream)
             .min(Instant::compareTo)
@@ -245,7 +245,7 @@ final class SimulatedLeader {
       order.run();
       return true;
     }
-    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(ofView())) {
+    if (!scheduler.hasWork() && scheduler.nextDeadline().orElse(Instant.MAX).isAfter(ofView())) {
       return false;
     }
     Placements found = scheduler.place(ofView());
@@ -258,7 +258,7 @@ final class SimulatedLeader {
   private void assign(Placements.Placed placed) {
     String words = placed.preassigned() ? "confirmed" : "assigned";
     CommandResult commandResult =
-        give(placed.task(), placed.command(status(TaskState.ASSIGNED, words, null), null));
+        give(placed.task(), placed.assignCommand(status(TaskState.ASSIGNED, words, null), null));
     if (!(commandResult instanceof CommandResult.Done)) {
       time.after(
           Duration.ofSeconds(1),
@@ -274,7 +274,7 @@ final class SimulatedLeader {
   private void explain(Placements.Waiting waiting) {
     give(
         waiting.task(),
-        new TaskCommand.SettleTaskStatus(
+        new TaskCommand.SetTaskStatus(
             status(TaskState.PENDING, "pending task scheduling", waiting.error())));
   }
 

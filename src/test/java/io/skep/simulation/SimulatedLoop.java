@@ -1,7 +1,7 @@
 package io.skep.simulation;
 
 import io.skep.automation.ControlLoop;
-import io.skep.automation.Step;
+import io.skep.automation.LoopStep;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.model.Cause;
@@ -51,12 +51,13 @@ final class SimulatedLoop<Q, A> {
     start();
   }
 
-  private void take(List<Step<Q>> steps) {
-    for (Step<Q> step : steps) {
+  private void take(List<LoopStep<Q>> steps) {
+    for (LoopStep<Q> step : steps) {
       switch (step) {
-        case Step.Request<Q>(Q question) -> ask(question);
-        case Step.Change<Q> change -> after(swarm.chance().millis(200), () -> send(change));
-        case Step.Cancel<Q> _, Step.Report<Q> _ -> {} // the answer comes all the same
+        case LoopStep.Request<Q>(Q question) -> ask(question);
+        case LoopStep.ServiceChange<Q> change ->
+            after(swarm.chance().millis(200), () -> send(change));
+        case LoopStep.Cancel<Q> _, LoopStep.Report<Q> _ -> {} // the answer comes all the same
       }
     }
   }
@@ -72,7 +73,7 @@ final class SimulatedLoop<Q, A> {
                     : loop.onFailure(swarm.view(), question, "no answer")));
   }
 
-  private void send(Step.Change<Q> change) {
+  private void send(LoopStep.ServiceChange<Q> change) {
     Meta meta =
         new Meta(
             swarm.clock().instant(),

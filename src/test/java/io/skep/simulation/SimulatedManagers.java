@@ -166,7 +166,7 @@ final class SimulatedManagers {
     for (LoggedEvent event : events) {
       concerns.forEach(concern -> concern.follow(seen, view, event));
     }
-    scheduler.follow(view, events);
+    scheduler.applyEvents(view, events);
     seen = view;
   }
 
@@ -194,12 +194,13 @@ final class SimulatedManagers {
   Optional<Instant> nextWake() {
     return Stream.concat(
             concerns.stream().flatMap(concern -> concern.wakes.values().stream()),
-            scheduler.wakeAt().stream())
+            scheduler.nextDeadline().stream())
         .min(Instant::compareTo);
   }
 
   private boolean schedule() {
-    if (!scheduler.hasWork() && scheduler.wakeAt().orElse(Instant.MAX).isAfter(clock.instant())) {
+    if (!scheduler.hasWork()
+        && scheduler.nextDeadline().orElse(Instant.MAX).isAfter(clock.instant())) {
       return false;
     }
     Placements found = scheduler.place(clock.instant());
@@ -211,7 +212,8 @@ final class SimulatedManagers {
       CommandResult commandResult =
           give(
               placed.task(),
-              task -> placed.command(status(TaskState.ASSIGNED, words, null), schedulingRound));
+              task ->
+                  placed.assignCommand(status(TaskState.ASSIGNED, words, null), schedulingRound));
       if (!(commandResult instanceof CommandResult.Done)) {
         scheduler.refresh(live.current(), placed.task());
       }
@@ -220,7 +222,7 @@ final class SimulatedManagers {
       give(
           waiting.task(),
           task ->
-              new TaskCommand.SettleTaskStatus(
+              new TaskCommand.SetTaskStatus(
                   status(TaskState.PENDING, "pending task scheduling", waiting.error())));
     }
     return true;

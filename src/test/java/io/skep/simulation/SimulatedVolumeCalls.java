@@ -51,7 +51,7 @@ final class SimulatedVolumeCalls {
     DriverRequest request = DriverRequest.of(swarm.view(), call, _ -> "");
     Chance chance = swarm.chance();
     boolean slow = swarm.weather().slowest > 5 && chance.below(4) == 0;
-    Duration way = chance.millis(slow ? (int) VolumeLoop.LEASE.toMillis() - 1 : 50);
+    Duration way = chance.millis(slow ? (int) VolumeLoop.CALL_TIMEOUT.toMillis() - 1 : 50);
     swarm
         .time()
         .after(way, () -> end(call, call.asked() != null ? ask(request) : control(request)));
@@ -79,7 +79,7 @@ final class SimulatedVolumeCalls {
       Meta meta =
           new Meta(
               swarm.clock().instant(), Principal.system("volumes"), Cause.event(entry.index()));
-      leader.commands().volume(call.volume(), call.record(outcome.get()), meta);
+      leader.commands().volume(call.volume(), call.recordCommand(outcome.get()), meta);
       result =
           outcome.get() instanceof VolumeEvent.VolumeFailed
               ? VolumeLoop.Result.FAILED

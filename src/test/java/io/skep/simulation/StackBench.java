@@ -290,7 +290,7 @@ final class StackBench {
   /** Carries out a draft that must be predicted to succeed, and must do so. */
   DeploymentId deploy(Draft draft) {
     assertThat(forecast(draft).refusals()).isEmpty();
-    assertThat(forecast(draft).complete()).isTrue();
+    assertThat(forecast(draft).ranToEnd()).isTrue();
     DeploymentId id = start(draft);
     assertThat(end(id).failure()).isNull();
     return id;

@@ -33,7 +33,7 @@ final class StackCanariesTest {
   @Test
   void canariesHoldUpTheirDependentsWithoutATimeoutAndAnUndoHasNone() {
     bench.deploy(canary("web:1"));
-    assertThat(bench.forecast(bench.draft(canary("web:2"))).complete()).isTrue();
+    assertThat(bench.forecast(bench.draft(canary("web:2"))).ranToEnd()).isTrue();
     DeploymentId id = bench.startedFor(300, canary("web:2"));
     assertThat(bench.service("b").spec().image()).isEqualTo("web:1");
     assertThat(
@@ -97,9 +97,9 @@ final class StackCanariesTest {
     bench.cancel(id, true);
     bench.end(id);
     ServiceRevisions revisions = bench.revisions(bench.id("a"));
-    List<Revision> all = revisions.all().map(RevisionPage.Line::revision).toList();
+    List<Revision> all = revisions.all().map(RevisionPage.Entry::revision).toList();
     assertThat(all)
-        .extracting(each -> each.outcome() == null ? "" : each.outcome().state())
+        .extracting(each -> each.rolloutStatus() == null ? "" : each.rolloutStatus().state())
         .containsExactly("", "rollback_started", "", "rollback_completed");
     all.forEach(each -> assertThat(revisions.get(each.number())).contains(each));
     assertThat(all.getLast().spec().replicas()).contains(3L);

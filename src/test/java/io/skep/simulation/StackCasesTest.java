@@ -11,7 +11,7 @@ import io.skep.model.DeploymentId;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
@@ -195,7 +195,7 @@ final class StackCasesTest {
     bench
         .swarm
         .users()
-        .history(
+        .recordRetention(
             new HistoryRemoved(
                 horizon.index(),
                 bench.swarm.clock().instant(),
@@ -273,8 +273,8 @@ final class StackCasesTest {
     String services = CHAIN + "job: {image: 'job:1', deploy: {mode: replicated-job}}";
     bench.deploy(services);
     bench.deploy(services.replace("web:1", "web:2"));
-    RevisionPage.Line last = bench.revisions(bench.id("job")).all().toList().getLast();
-    assertThat(last.revision().describeChanges(last.before(), Differences.of(Masking.ON)))
+    RevisionPage.Entry last = bench.revisions(bench.id("job")).all().toList().getLast();
+    assertThat(last.revision().describeChanges(last.before(), Differences.of(SecretMasking.ON)))
         .isEqualTo("the job runs again");
   }
 }

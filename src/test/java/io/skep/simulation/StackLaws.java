@@ -10,7 +10,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent.TaskCreated;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.LocalVolumes;
@@ -104,8 +104,8 @@ final class StackLaws implements DryRunSwarm.Listener {
                                 "a volume has one service at a time",
                                 writers
                                     .computeIfAbsent(
-                                        volume, _ -> OneOff.ownerName(task.serviceName()))
-                                    .equals(OneOff.ownerName(task.serviceName())),
+                                        volume, _ -> OneOffNames.originName(task.serviceName()))
+                                    .equals(OneOffNames.originName(task.serviceName())),
                                 volume)));
   }
 

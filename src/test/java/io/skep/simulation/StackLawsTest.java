@@ -8,10 +8,10 @@ import io.skep.entity.deployment.DeploymentCommand.FinishStep;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.deployment.Operation;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.model.DeploymentId;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.testdata.Seeds;
@@ -39,9 +39,9 @@ final class StackLawsTest {
         "a rollback leaves all as it was",
         planned ->
             planned.source().rollback()
-                    && planned.order() instanceof DeploymentOrder.ToService to
+                    && planned.command() instanceof DeploymentAction.ToService to
                     && to.name().equals("s_job")
-                    && to.command() instanceof RevertService
+                    && to.command() instanceof RollBackToRevision
                 ? skipping(planned, to)
                 : planned);
   }
@@ -51,17 +51,17 @@ final class StackLawsTest {
     finds(
         "after those that it depends on",
         planned ->
-            planned.order() instanceof DeploymentOrder.ToService to && to.name().equals("s_job")
+            planned.command() instanceof DeploymentAction.ToService to && to.name().equals("s_job")
                 ? skipping(planned, to)
                 : planned);
   }
 
   private static PlannedCommand.OfDeployment skipping(
-      PlannedCommand.OfDeployment planned, DeploymentOrder.ToService to) {
+      PlannedCommand.OfDeployment planned, DeploymentAction.ToService to) {
     return new PlannedCommand.OfDeployment(
         planned.source(),
         planned.origin(),
-        new DeploymentOrder.ToDeployment(
+        new DeploymentAction.ToDeployment(
             new FinishStep(new StepFinished(to.name(), planned.source().rollback(), null))),
         planned.cause());
   }

@@ -82,7 +82,7 @@ final class StackNodesTest {
     bench.stacks.deploy(bench.plan(files));
     assertThat(bench.hostsOf("db")).containsExactly(host);
     assertThat(bench.plan(files).changes().hasChanges()).isFalse();
-    assertThat(bench.asked.asksNothing()).isTrue();
+    assertThat(bench.asked.hasNoCriteria()).isTrue();
 
     bench.stacks.deploy(bench.plan(files.replace("web:1", "web:2")));
     assertThat(bench.hostsOf("db")).containsExactly(host);

@@ -50,7 +50,7 @@ final class StackRetriesTest {
   private DeploymentId paused(String image) {
     DeploymentId id = bench.start(bench.draft(LEAVES, "one", WEB.formatted(image)));
     bench.end(id);
-    assertThat(bench.service("a").hasPaused()).isTrue();
+    assertThat(bench.service("a").hasPausedUpdate()).isTrue();
     return id;
   }
 
@@ -88,7 +88,7 @@ final class StackRetriesTest {
   void thePlanOfARetryHasAllTasksThatItReplaces() {
     bench.deploy(WEB.formatted("web:1"));
     paused("sick:1");
-    assertThat(bench.forecast(bench.draft(WEB.formatted("sick:1"))).moves().get("s_a"))
+    assertThat(bench.forecast(bench.draft(WEB.formatted("sick:1"))).taskActions().get("s_a"))
         .filteredOn(move -> move.kind() == Forecast.Action.Kind.STOP)
         .hasSize(4);
   }

@@ -8,7 +8,7 @@ import io.skep.entity.deployment.Deployment;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
-import io.skep.leader.nodework.TakeOvers;
+import io.skep.leader.nodework.ComposeTakeOvers;
 import io.skep.model.DeploymentId;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.VolumeRecord;
@@ -54,7 +54,7 @@ final class StackTakeOverTest {
 
   @BeforeEach
   void runProject() {
-    SimulatedNodeWork.equip(swarm, this::obey, term -> List.of(new TakeOvers(term)));
+    SimulatedNodeWork.equip(swarm, this::obey, term -> List.of(new ComposeTakeOvers(term)));
     bench.takesOver = true;
     bench
         .on("n2")
@@ -222,7 +222,7 @@ final class StackTakeOverTest {
 
   @Test
   void clientsStopFirstAndAnUndoStartsThemLast() {
-    assertThat(bench.stacks.forecast(bench.plan(FILES)).complete()).isTrue();
+    assertThat(bench.stacks.forecast(bench.plan(FILES)).ranToEnd()).isTrue();
     DeploymentId id = bench.stacks.start(bench.plan(FILES));
     isHeard = false;
     swarm.run(Duration.ofSeconds(2));
@@ -345,11 +345,11 @@ final class StackTakeOverTest {
   void anUndoStartsNoContainerOnAVolumeThatIsLost() {
     DeploymentId id = bench.stacks.start(bench.plan(FILES));
     end(id);
-    VolumeRecord record = new LocalData(swarm.view()).of("s_db").getFirst();
+    VolumeRecord record = new LocalData(swarm.view()).recordsOf("s_db").getFirst();
     DataEvent seen =
         new DataEvent.VolumeSeen(
             DataEvent.Target.of(record, record.host()), "disk-1", CopyState.REMOVED, false);
-    var _ = swarm.users().data("seen", seen, swarm.user());
+    var _ = swarm.users().recordVolumeData("seen", seen, swarm.user());
     assertThat(bench.completed(bench.stacks.undo(id)).problems())
         .singleElement()
         .asString()

@@ -80,7 +80,7 @@ final class StackUpgradeTest {
     assertThat(old.forecast(old.draft(web.formatted("memory-reservation"))).refusals())
         .singleElement()
         .asString()
-        .contains(Feature.MEMORY_RESERVATION.refusal().message());
+        .contains(Feature.MEMORY_RESERVATION.unsupportedRejection().message());
   }
 
   @Test

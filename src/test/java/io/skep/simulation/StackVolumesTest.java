@@ -7,7 +7,7 @@ import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.deployment.DeploymentState;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Decision;
 import io.skep.model.DeploymentId;
@@ -114,8 +114,8 @@ final class StackVolumesTest {
     bench.deploy(db);
     assertThat(others(bench.draft(CHAIN).warnings()))
         .containsExactly("s_db leaves the volume s_data behind on n1; it is not deleted");
-    assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).moves().get("s_db"))
-        .flatMap(Forecast.Action::leftBehind)
+    assertThat(bench.forecast(bench.draft(db.replace("n1", "n2"))).taskActions().get("s_db"))
+        .flatMap(Forecast.Action::volumesLeftBehind)
         .extracting(LeftData::hostname)
         .containsExactly("n1");
   }
@@ -163,7 +163,7 @@ final class StackVolumesTest {
                         new ProjectOrigin("s", "/srv/s", Set.of(), ""),
                         false,
                         Set.of())
-                    .complete(Inventories.NONE)
+                    .completeDraft(Inventories.NONE)
                     .warnings()))
         .singleElement()
         .asString()
@@ -265,7 +265,7 @@ final class StackVolumesTest {
         .swarm
         .log()
         .task(command, new CreateTask(created.events().getFirst()), bench.swarm.user());
-    bench.swarm.log().task(command, new DesireTaskState(TaskState.COMPLETE), bench.swarm.user());
+    bench.swarm.log().task(command, new SetDesiredState(TaskState.COMPLETE), bench.swarm.user());
     bench.swarm.run(Duration.ofSeconds(10));
     assertThat(Past.task(bench.swarm.view(), command).state()).isEqualTo(TaskState.RUNNING);
     List<Boolean> wasAlone = atEachCreation(command::equals);

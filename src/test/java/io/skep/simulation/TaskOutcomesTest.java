@@ -11,7 +11,7 @@ import io.skep.diagnosis.verdict.JobRun;
 import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.deployment.DeploymentSpec;
 import io.skep.entity.task.Task;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.model.DeploymentId;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
@@ -91,7 +91,7 @@ final class TaskOutcomesTest {
 
   private boolean pausesAnUpdate(End end) {
     endANewTask(end, WATCHED);
-    return bench.service("a").hasPaused();
+    return bench.service("a").hasPausedUpdate();
   }
 
   private boolean takesCanariesBack(End end) {
@@ -253,7 +253,7 @@ final class TaskOutcomesTest {
   private void settle(UnaryOperator<TaskStatus> change) {
     TaskId id = running().orElseThrow();
     TaskStatus status = change.apply(Past.task(view(), id).status());
-    bench.swarm.log().task(id, new SettleTaskStatus(status), bench.swarm.user());
+    bench.swarm.log().task(id, new SetTaskStatus(status), bench.swarm.user());
   }
 
   /** Returns the newest task that runs. */

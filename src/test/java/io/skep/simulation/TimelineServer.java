@@ -1,8 +1,8 @@
 package io.skep.simulation;
 
 import io.skep.api.GoldenSwarm;
-import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.cli.audit.TimelineCommand;
@@ -18,7 +18,7 @@ import picocli.CommandLine;
 
 /** Serves finished logs on a socket, so that {@code skep timeline} itself can be asked. */
 final class TimelineServer implements AutoCloseable {
-  private final AtomicReference<Audit> served = new AtomicReference<>();
+  private final AtomicReference<AuditSource> served = new AtomicReference<>();
   private final FakeEngine engine;
   private final Facade facade;
 
@@ -31,7 +31,7 @@ final class TimelineServer implements AutoCloseable {
 
   /** Returns the lines that the command prints for this log. */
   List<String> timeline(FinishedLog log, List<String> options) {
-    served.set(new Audit(log.history(), log.view(), log::lastIndex));
+    served.set(new AuditSource(log.history(), log.view(), log::lastIndex));
     String[] arguments =
         Stream.concat(options.stream(), Stream.of("--host", facade.unix().toString()))
             .toArray(String[]::new);

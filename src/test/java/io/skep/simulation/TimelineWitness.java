@@ -191,7 +191,7 @@ final class TimelineWitness {
           line,
           (was.updateStatus() == null ? "unchanged" : Past.update(was)) + " -> " + Past.update(is));
     }
-    return changes && is.hasPaused();
+    return changes && is.hasPausedUpdate();
   }
 
   private static boolean node(Line line, NodeId id, SwarmView before, SwarmView after) {

@@ -7,7 +7,7 @@ import io.skep.entity.node.Node;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -88,7 +88,7 @@ final class UndoWitness {
         index -> log.history().viewBefore(log.view(), index),
         now,
         now,
-        Masking.ON);
+        SecretMasking.ON);
   }
 
   /** After the steps for all changes of a period, all specs are as they were before it. */

@@ -95,7 +95,7 @@ final class VerdictTest {
       swarm.killLeader();
     }
     assertThat(verdict()).endsWith("4 times in a row, last: task: non-zero exit (1)");
-    Instant until = health().until();
+    Instant until = health().validUntil();
     assertThat(ServiceHealth.of(swarm.view(), ID, until.minusMillis(1)).verdict().needsAttention())
         .isTrue();
     assertThat(ServiceHealth.of(swarm.view(), ID, until).verdict().state())
@@ -343,7 +343,8 @@ final class VerdictTest {
   private static int check(
       SwarmView view, ServiceId id, Instant now, Set<String> failed, int seed) {
     ServiceHealth health = ServiceHealth.of(view, id, now);
-    Instant later = Collections.min(List.of(health.until().minusNanos(1), now.plusSeconds(9999)));
+    Instant later =
+        Collections.min(List.of(health.validUntil().minusNanos(1), now.plusSeconds(9999)));
     assertThat(ServiceHealth.of(view, id, later).verdict())
         .as("seed %d", seed)
         .isEqualTo(health.verdict());

@@ -83,7 +83,7 @@ final class VolumeBench {
     long epoch = volumes().get(id).flatMap(it -> it.attachmentOn(node)).orElseThrow().epoch();
     return give(
         id,
-        new VolumeCommand.ReleaseVolume(
+        new VolumeCommand.ForceDetach(
             epoch, new VolumeEvent.VolumeReleased(node, "it is off", false)));
   }
 

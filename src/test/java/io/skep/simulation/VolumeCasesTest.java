@@ -448,7 +448,7 @@ final class VolumeCasesTest {
     bench.give(id, new VolumeCommand.SuspendVolume());
     bench.give(
         id,
-        new VolumeCommand.DoubtVolume(
+        new VolumeCommand.DetachFromSuspects(
             Volumes.possiblyAttachedHosts(bench.swarm.view(), bench.volume("data"))));
     int calls = bench.storage.calls();
     first.powerOff();

@@ -31,15 +31,15 @@ final class VolumeLawsTest {
               Mutation.of(
                   "a new leader does not wait for the calls of the last",
                   "orchestrator/volume/VolumeLoop",
-                  "? LEASE",
+                  "? CALL_TIMEOUT",
                   "? Duration.ZERO")),
           new Defect(
               SimulatedStorage.ONE_WRITER,
               Mutation.of(
                   "a second writer is granted the volume on the node of the first",
                   "entity/volume/Volume",
-                  "!mode().allows(writes, grant.writes())",
-                  "!mode().allows(writes, grant.writes()) && !each.node().equals(host.node())")),
+                  "!mode().allowsTogether(writes, grant.writes())",
+                  "!mode().allowsTogether(writes, grant.writes()) && !each.node().equals(host.node())")),
           new Defect(
               SimulatedStorage.ONE_NODE,
               Mutation.of(

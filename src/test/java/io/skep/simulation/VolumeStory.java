@@ -183,7 +183,7 @@ public final class VolumeStory extends SeededStory {
     new TreeMap<>(bench.volumes().all())
         .forEach(
             (id, entry) ->
-                entry.value().activeAttachments().stream()
+                entry.value().attachmentsWithAccess().stream()
                     .filter(each -> bench.storage.isOff(each.node()))
                     .forEach(each -> bench.release(id, each.node())));
   }
@@ -223,7 +223,7 @@ public final class VolumeStory extends SeededStory {
   private Optional<Object> unfinished(Kind kind) {
     List<Task> wanted = bench.wanted(kind.name());
     boolean paused =
-        bench.service(kind.name()).hasPaused()
+        bench.service(kind.name()).hasPausedUpdate()
             || !bench.service(kind.name()).spec().image().equals(Images.GOOD);
     if (paused) {
       // A task that loses its node or its volume during an update counts as a failure.
@@ -251,7 +251,7 @@ public final class VolumeStory extends SeededStory {
         () ->
             Stream.<Object>concat(
                     bench.volumes().all().values().stream()
-                        .flatMap(it -> it.value().activeAttachments().stream()),
+                        .flatMap(it -> it.value().attachmentsWithAccess().stream()),
                     bench.storage.disks().stream()
                         .filter(it -> !bench.storage.holders(it).isEmpty()))
                 .findFirst());

@@ -16,10 +16,10 @@ import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.ForecastBudget;
 import io.skep.state.LoggedEvent;
 import io.skep.testdata.Seeds;
-import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.WhatIf;
+import io.skep.whatif.WhatIfChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class WhatIfAutomationTest {
     join("n2");
     grow(create(web(CPU, AUTOSCALED)));
 
-    Report report = ask(Changes.NONE);
+    Report report = ask(WhatIfChanges.NONE);
 
     assertThat(report.fidelity()).isEqualTo(new Report.Fidelity(6, 6));
     assertThat(report.moved()).isEmpty();
@@ -80,7 +80,7 @@ final class WhatIfAutomationTest {
     NodeId n2 = join("n2");
     grow(create(web(CPU, AUTOSCALED)));
 
-    Report report = ask(new Changes(Set.of(n2), List.of(), Map.of()));
+    Report report = ask(new WhatIfChanges(Set.of(n2), List.of(), Map.of()));
 
     assertThat(report.was().waiting()).isZero();
     assertThat(report.would().waiting()).isEqualTo(2);
@@ -119,7 +119,7 @@ final class WhatIfAutomationTest {
     ServiceId job = create(job(Timetable.EVERY_10_SECONDS));
     swarm.run(Duration.ofSeconds(65));
 
-    assertThat(ask(Changes.NONE).fidelity()).isEqualTo(new Report.Fidelity(7, 7));
+    assertThat(ask(WhatIfChanges.NONE).fidelity()).isEqualTo(new Report.Fidelity(7, 7));
     assertThat(ask(job, job(Timetable.EVERY_30_SECONDS)).would().placements()).isEqualTo(3);
     assertThat(ask(job, StackFile.labeled(job(Timetable.HOURLY), Map.of())).would().placements())
         .isEqualTo(1);
@@ -164,9 +164,9 @@ final class WhatIfAutomationTest {
             .toList();
 
     RecordedPeriod time = WhatIfTest.after(log, start, swarm.clock().instant());
-    Report report = WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, percent -> {});
+    Report report = WhatIf.analyze(time, WhatIfChanges.NONE, Limits.DEFAULT, percent -> {});
 
-    assertThat(report.fidelity()).isEqualTo(ask(Changes.NONE).fidelity());
+    assertThat(report.fidelity()).isEqualTo(ask(WhatIfChanges.NONE).fidelity());
     assertThat(report.fidelity().same()).isEqualTo(report.fidelity().placements()).isGreaterThan(9);
   }
 
@@ -186,7 +186,7 @@ final class WhatIfAutomationTest {
     create(onSecond.build().withLabel(Timetable.LABEL, Timetable.EVERY_10_SECONDS.text));
     swarm.run(Duration.ofSeconds(65));
 
-    Report report = ask(new Changes(Set.of(n2), List.of(), Map.of()));
+    Report report = ask(new WhatIfChanges(Set.of(n2), List.of(), Map.of()));
 
     assertThat(report.would().waiting()).isEqualTo(1);
     assertThat(report.would().waited()).isGreaterThan(60);
@@ -204,7 +204,7 @@ final class WhatIfAutomationTest {
     surroundings.push(Images.TRACKED_SERVICE, Images.GOOD_DIGESTS.getLast());
     swarm.run(WHILE);
 
-    assertThat(ask(Changes.NONE).fidelity()).isEqualTo(new Report.Fidelity(4, 4));
+    assertThat(ask(WhatIfChanges.NONE).fidelity()).isEqualTo(new Report.Fidelity(4, 4));
     Report smaller = ask(web, web(CPU / 4, tracked.labels()).withImage(tracked.image()));
     assertThat(smaller.would().placements()).isEqualTo(4);
     assertThat(mostReserved(smaller)).isLessThan(CPU);
@@ -233,7 +233,7 @@ final class WhatIfAutomationTest {
     swarm.users().service(web, plan.command(), swarm.user());
     swarm.run(WHILE);
 
-    assertThat(ask(Changes.NONE).fidelity()).isEqualTo(new Report.Fidelity(3, 3));
+    assertThat(ask(WhatIfChanges.NONE).fidelity()).isEqualTo(new Report.Fidelity(3, 3));
     Report smaller = ask(web, web(CPU / 2, Map.of()));
     assertThat(smaller.would().placements()).isEqualTo(3);
     assertThat(smaller.nodes().getLast().nanoCpusWould()).isEqualTo(CPU / 2);
@@ -249,7 +249,7 @@ final class WhatIfAutomationTest {
       List<LoggedEvent> log = new AutomatedStory(Seeds.generator(seed), 0).runCalmly(format);
       RecordedPeriod time =
           WhatIfTest.after(log, log.size() / 4, log.getLast().recorded().meta().time());
-      Report report = WhatIf.analyze(time, Changes.NONE, Limits.DEFAULT, percent -> {});
+      Report report = WhatIf.analyze(time, WhatIfChanges.NONE, Limits.DEFAULT, percent -> {});
       all += report.fidelity().placements();
       same += report.fidelity().same();
     }
@@ -292,10 +292,10 @@ final class WhatIfAutomationTest {
   }
 
   private Report ask(ServiceId id, ServiceSpec spec) {
-    return ask(new Changes(Set.of(), List.of(), Map.of(id, spec)));
+    return ask(new WhatIfChanges(Set.of(), List.of(), Map.of(id, spec)));
   }
 
-  private Report ask(Changes changes) {
+  private Report ask(WhatIfChanges changes) {
     RecordedPeriod time = WhatIfTest.after(swarm.log().log(), start, swarm.clock().instant());
     return WhatIf.analyze(time, changes, Limits.DEFAULT, percent -> {});
   }

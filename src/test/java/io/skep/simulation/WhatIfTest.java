@@ -12,13 +12,13 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
-import io.skep.whatif.Changes;
-import io.skep.whatif.Changes.NewNodes;
 import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.Report.Moved;
 import io.skep.whatif.Report.Waiting;
 import io.skep.whatif.WhatIf;
+import io.skep.whatif.WhatIfChanges;
+import io.skep.whatif.WhatIfChanges.NewNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +49,7 @@ final class WhatIfTest extends LawBench {
         Instant end = log.getLast().recorded().meta().time();
         Report report =
             WhatIf.analyze(
-                after(log, log.size() / 4, end), Changes.NONE, Limits.DEFAULT, percent -> {});
+                after(log, log.size() / 4, end), WhatIfChanges.NONE, Limits.DEFAULT, percent -> {});
         all += report.fidelity().placements();
         same += report.fidelity().same();
       }
@@ -68,7 +68,7 @@ final class WhatIfTest extends LawBench {
     pass(LONG);
     swarm.update(web, Specs.replicated("web", 5).image("alpine:2").build());
     pass(LONG);
-    Report report = ask(start, Changes.NONE);
+    Report report = ask(start, WhatIfChanges.NONE);
     assertThat(report.fidelity()).isEqualTo(new Report.Fidelity(8, 8));
     assertThat(report.moved()).isEmpty();
     assertThat(report.waits()).isEmpty();
@@ -87,7 +87,7 @@ final class WhatIfTest extends LawBench {
     pass(LONG);
     swarm.commands().service(web, new ServiceCommand.PromoteCanaries(2), swarm.user());
     pass(LONG);
-    Report report = ask(start, Changes.NONE);
+    Report report = ask(start, WhatIfChanges.NONE);
     assertThat(report.fidelity()).isEqualTo(new Report.Fidelity(6, 6));
     assertThat(report.shortages()).isEmpty();
   }
@@ -101,7 +101,7 @@ final class WhatIfTest extends LawBench {
     int start = swarm.commands().size();
     swarm.create(Specs.replicated("new", 2).build());
     pass(LONG);
-    Report report = ask(start, new Changes(Set.of(n2), List.of(), Map.of()));
+    Report report = ask(start, new WhatIfChanges(Set.of(n2), List.of(), Map.of()));
     assertThat(report.moved()).extracting(Moved::was).containsExactly("n2", "n2");
     assertThat(report.moved()).extracting(Moved::would).containsExactly("n1", "n1");
     assertThat(report.moved())
@@ -120,7 +120,7 @@ final class WhatIfTest extends LawBench {
     int start = swarm.commands().size();
     swarm.create(Specs.replicated("web", 4).reserving(CPU, 0).build());
     pass(LONG);
-    Report report = ask(start, new Changes(Set.of(n2), List.of(), Map.of()));
+    Report report = ask(start, new WhatIfChanges(Set.of(n2), List.of(), Map.of()));
     assertThat(report.would().waiting()).isEqualTo(2);
     assertThat(report.waits()).hasSize(2).allMatch(Waiting::open);
     assertThat(report.waits())
@@ -139,7 +139,7 @@ final class WhatIfTest extends LawBench {
     swarm.join("n2", 2, Map.of());
     pass(LONG);
     Report report =
-        ask(start, new Changes(Set.of(), List.of(new NewNodes(2, CPU, 1 << 30)), Map.of()));
+        ask(start, new WhatIfChanges(Set.of(), List.of(new NewNodes(2, CPU, 1 << 30)), Map.of()));
     assertThat(report.was().waited()).isGreaterThan(1_000);
     assertThat(report.would().waited()).isLessThan(1);
     assertThat(report.would().nodes()).isEqualTo(4);
@@ -159,8 +159,8 @@ final class WhatIfTest extends LawBench {
     pass(LONG);
     swarm.update(web, large.forced().build());
     pass(LONG);
-    Changes smaller =
-        new Changes(Set.of(), List.of(), Map.of(web, large.reserving(CPU / 2, 0).build()));
+    WhatIfChanges smaller =
+        new WhatIfChanges(Set.of(), List.of(), Map.of(web, large.reserving(CPU / 2, 0).build()));
     Report report = ask(start, smaller);
     assertThat(report.was().waiting()).isEqualTo(2);
     assertThat(report.would().waiting()).isZero();
@@ -176,7 +176,7 @@ final class WhatIfTest extends LawBench {
             () ->
                 WhatIf.analyze(
                     time,
-                    Changes.NONE,
+                    WhatIfChanges.NONE,
                     Limits.DEFAULT,
                     percent -> {
                       if (percent >= 50) {
@@ -193,7 +193,7 @@ final class WhatIfTest extends LawBench {
     swarm.clock().advanceTo(end);
   }
 
-  private Report ask(int from, Changes changes) {
+  private Report ask(int from, WhatIfChanges changes) {
     RecordedPeriod time = after(swarm.commands().log(), from, swarm.clock().instant());
     return WhatIf.analyze(time, changes, Limits.DEFAULT, percent -> {});
   }

@@ -17,7 +17,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.node.NodeSpec;
@@ -328,8 +328,8 @@ final class WhyTest {
     LongFunction<SwarmView> before = index -> history.viewBefore(log.view(), index);
     CauseReport report =
         kind.equals("service")
-            ? CauseReport.ofService(now, chain, before, Masking.ON)
-            : CauseReport.of(now, chain, before, Masking.ON);
+            ? CauseReport.ofService(now, chain, before, SecretMasking.ON)
+            : CauseReport.of(now, chain, before, SecretMasking.ON);
     String reason = report.reason().isEmpty() ? "" : " " + report.reason();
     List<String> lines = new ArrayList<>();
     lines.add(report.subject() + ": " + report.state() + reason);

@@ -19,7 +19,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
@@ -139,7 +139,7 @@ final class Witness {
               now,
               new CauseChain(history).chain(now, found),
               index -> history.viewBefore(live, index),
-              Masking.ON);
+              SecretMasking.ON);
       assertThat(why.subject())
           .isEqualTo("service " + (isLost ? DisplayNames.shortId(id.value()) : nameOf(id)));
       assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
@@ -189,7 +189,7 @@ final class Witness {
             now,
             new CauseChain(history).chain(now, found),
             index -> history.viewBefore(live, index),
-            Masking.ON);
+            SecretMasking.ON);
     assertThat(why.subject()).isEqualTo("service " + nameOf(id));
     assertThat(why.state()).isEqualTo(found.isRemoved() ? "removed" : "");
     if (found.isRemoved()) {
@@ -199,7 +199,7 @@ final class Witness {
               index -> history.viewBefore(live, index),
               views.get(found.lastIndex()),
               views.get(found.lastIndex()),
-              Masking.ON);
+              SecretMasking.ON);
       assertThat(plan.steps())
           .extracting(UndoPlan.Step::action, UndoPlan.Step::name)
           .containsExactly(tuple(UndoPlan.Action.CREATE, nameOf(id)));
@@ -224,7 +224,7 @@ final class Witness {
         .as("the command behind %s", chain.getLast())
         .isPresent();
     CauseReport why =
-        CauseReport.of(now, chain, index -> history.viewBefore(live, index), Masking.ON);
+        CauseReport.of(now, chain, index -> history.viewBefore(live, index), SecretMasking.ON);
     boolean isVanished = now.task(id).isEmpty() && !task.state().isTerminal();
     assertThat(why.state()).isEqualTo(isVanished ? "removed" : task.state().toString());
     List<String> replaced =
@@ -244,10 +244,11 @@ final class Witness {
   }
 
   private void checkMoments(EventHistory history, long one, long other) {
-    SwarmView then = SwarmView.empty().applyAll(history.after(0, (int) one));
+    SwarmView then = SwarmView.empty().applyAll(history.eventsAfter(0, (int) one));
     assertThat(then.equals(views.get(one))).as("the swarm after event %d", one).isTrue();
     Instant time = events.get((int) one - 1).recorded().meta().time();
-    long found = EventTimes.lastIndexAt(after -> history.after(after, 1), events.size(), time);
+    long found =
+        EventTimes.lastIndexAt(after -> history.eventsAfter(after, 1), events.size(), time);
     assertThat(events.get((int) found - 1).recorded().meta().time()).isBeforeOrEqualTo(time);
     assertThat(found).as("the last event of its time").isGreaterThanOrEqualTo(one);
 

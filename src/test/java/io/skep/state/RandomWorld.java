@@ -109,8 +109,8 @@ public final class RandomWorld {
       case 3, 4 ->
           new TaskCommand.AssignTask(new NodeId(node()), taskStatus(TaskState.ASSIGNED), null);
       case 5, 6 -> new TaskCommand.ReportTaskStatus(new NodeId(node()), taskStatus(anyState()));
-      case 7 -> new TaskCommand.DesireTaskState(anyState());
-      case 8 -> new TaskCommand.SettleTaskStatus(taskStatus(anyState()));
+      case 7 -> new TaskCommand.SetDesiredState(anyState());
+      case 8 -> new TaskCommand.SetTaskStatus(taskStatus(anyState()));
       default -> new TaskCommand.RemoveTask();
     };
   }
@@ -122,7 +122,7 @@ public final class RandomWorld {
       case 1 -> new SubscriptionCommand.StopDelivery("410");
       case 2 -> new SubscriptionCommand.Redeliver();
       case 3 -> new SubscriptionCommand.FinishRedelivery(List.of(index));
-      case 4, 5 -> new SubscriptionCommand.GiveUp(index, "500");
+      case 4, 5 -> new SubscriptionCommand.MarkUndelivered(index, "500");
       case 6, 7 -> new SubscriptionCommand.Acknowledge(index, true);
       default ->
           new SubscriptionCommand.CreateSubscription(

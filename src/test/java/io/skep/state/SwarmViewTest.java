@@ -20,10 +20,10 @@ import io.skep.entity.service.ServiceEvent.ServiceRemoved;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 
 /** The view matches its events in all indexes. */
 final class SwarmViewTest {
-  private static final SettleTaskStatus FAILED = new SettleTaskStatus(status(TaskState.FAILED));
+  private static final SetTaskStatus FAILED = new SetTaskStatus(status(TaskState.FAILED));
   private static final ServiceId WEB = new ServiceId("s1");
   private static final NodeId HERE = new NodeId("n1");
   private static final NodeStatus READY = new NodeStatus(NodeState.READY, null, null);
@@ -87,7 +87,7 @@ final class SwarmViewTest {
         .task("t1", create(1, 1, null))
         .task("t1", new AssignTask(HERE, status(TaskState.ASSIGNED), null))
         .task("t1", new ReportTaskStatus(HERE, status(TaskState.RUNNING)))
-        .task("t1", new DesireTaskState(TaskState.SHUTDOWN))
+        .task("t1", new SetDesiredState(TaskState.SHUTDOWN))
         .task("t1", new ReportTaskStatus(HERE, status(TaskState.SHUTDOWN)));
     assertIndexes(world.view().task(new TaskId("t1")).orElseThrow(), 7, 11, 10);
   }
@@ -117,11 +117,11 @@ final class SwarmViewTest {
         .task("t1", create(1, 1, null))
         .service("s1", new RemoveService());
     assertThat(world.view().tasksOf(WEB)).containsExactly(new TaskId("t1"));
-    assertThat(world.view().removalOf("service", "s1")).hasValue(3);
+    assertThat(world.view().removalIndex("service", "s1")).hasValue(3);
 
     world.task("t1", new RemoveTask());
     assertThat(world.view().tasksOf(WEB)).isEmpty();
-    assertThat(world.view().removalOf("service", "s1")).isEmpty();
+    assertThat(world.view().removalIndex("service", "s1")).isEmpty();
   }
 
   @Test
@@ -133,11 +133,11 @@ final class SwarmViewTest {
         .node("n1", new RemoveNode(true));
     assertThat(world.view().node(HERE)).isEmpty();
     assertThat(world.view().tasksOn(HERE)).containsExactly(new TaskId("t1"));
-    assertThat(world.view().removalOf("node", "n1")).hasValue(4);
+    assertThat(world.view().removalIndex("node", "n1")).hasValue(4);
 
     world.task("t1", new RemoveTask());
     assertThat(world.view().tasksOn(HERE)).isEmpty();
-    assertThat(world.view().removalOf("node", "n1")).isEmpty();
+    assertThat(world.view().removalIndex("node", "n1")).isEmpty();
   }
 
   /** Its certificate may be valid for months, so it must not be forgotten with its last task. */
@@ -213,7 +213,7 @@ final class SwarmViewTest {
         .service("s1", new CreateService(Specs.service("web", 1)))
         .task("t1", create(1, 1, null))
         .task("t2", create(1, 1, "t1")) // its node was lost while it ran
-        .task("t2", new SettleTaskStatus(interrupted))
+        .task("t2", new SetTaskStatus(interrupted))
         .task("t3", create(1, 1, "t2"));
     assertThat(world.view().restartsOf(new Slot(WEB, 1, null))).isEmpty();
   }

@@ -89,7 +89,7 @@ public final class LocalDaemon implements AutoCloseable {
 
   /** The swarm as the routes of this manager see it. */
   public ActiveSwarm swarm() {
-    return lifecycle().manager().orElseThrow();
+    return lifecycle().activeSwarm().orElseThrow();
   }
 
   /** The daemon does not hand this out, and {@code /info} needs an engine. */
@@ -128,7 +128,7 @@ public final class LocalDaemon implements AutoCloseable {
     String token = manager.get("/swarm").at("/JoinTokens/" + role).asText();
     join("127.0.0.1:" + FreePorts.next(), address, token);
     await("the role " + role)
-        .until(() -> lifecycle().manager().isPresent() == role.equals("Manager"));
+        .until(() -> lifecycle().activeSwarm().isPresent() == role.equals("Manager"));
   }
 
   /** Joins with a token, and waits until this node is a member. */

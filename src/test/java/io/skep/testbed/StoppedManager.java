@@ -23,7 +23,8 @@ public final class StoppedManager implements AutoCloseable {
   /** Opens the journal in the data directory of the node with this id. */
   public StoppedManager(Path data, String node) throws IOException {
     Path swarm = data.resolve("swarm");
-    journal = LongLog.open(JournalLocation.journalDir(swarm), node, NodeKeys.open(swarm).journal());
+    journal =
+        LongLog.open(JournalLocation.journalDir(swarm), node, NodeKeys.open(swarm).journalKey());
     view =
         new EventHistory(journal.log()).viewBefore(new LiveView(), journal.log().lastIndex() + 1);
   }

@@ -94,7 +94,7 @@ public final class FinishedLog implements EventLog {
     if (view == null) {
       view = new LiveView();
       while (view.current().index() < lastIndex()) {
-        view.feed(history.after(view.current().index(), 100));
+        view.feed(history.eventsAfter(view.current().index(), 100));
       }
     }
     return view;

@@ -136,7 +136,7 @@ public final class ServiceLife {
       case Decision.Accepted<ServiceEvent> accepted ->
           accepted.events().forEach(event -> write(event, by));
       case Decision.Refused<ServiceEvent> refused ->
-          throw new IllegalStateException(command + ": " + refused.why());
+          throw new IllegalStateException(command + ": " + refused.rejection());
     }
     return this;
   }

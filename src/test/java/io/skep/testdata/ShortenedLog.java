@@ -73,7 +73,7 @@ public final class ShortenedLog implements AutoCloseable {
       String manifest = FORM.manifest(event.recorded());
       byte[] bytes = FORM.toBinary(event.recorded());
       copies.add(
-          CopiedEvent.sealed(
+          CopiedEvent.encrypted(
               event.index(),
               1,
               written.toEpochMilli(),

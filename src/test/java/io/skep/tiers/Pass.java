@@ -18,7 +18,7 @@ enum Pass {
   static final Set<String> ON_MODERN_ENGINE =
       Set.of(
           "agent.docker.ContainerOptionsTest",
-          "agent.docker.EndingDetectorTest",
+          "agent.docker.ExitCauseDetectorTest",
           "agent.image.ImageCarrierTest",
           "agent.move.EngineVolumeMovesTest",
           "e2e.BuildPipelinesTest",

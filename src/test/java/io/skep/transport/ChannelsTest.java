@@ -55,7 +55,7 @@ final class ChannelsTest {
   private TestPki pki;
   private ControlPort port;
   private final BlockingQueue<Object> atManager = new LinkedBlockingQueue<>();
-  private final CompletableFuture<FrameStream.Out> fromManager = new CompletableFuture<>();
+  private final CompletableFuture<FrameStream.Sender> fromManager = new CompletableFuture<>();
   private final AtomicInteger stuck = new AtomicInteger();
 
   @BeforeEach
@@ -85,7 +85,7 @@ final class ChannelsTest {
                     Access.MEMBER,
                     request ->
                         CompletableFuture.completedFuture(
-                            request.session(end(fromManager, atManager)))));
+                            request.upgradeToSession(end(fromManager, atManager)))));
   }
 
   @AfterEach
@@ -94,7 +94,7 @@ final class ChannelsTest {
   }
 
   private SessionActor<FrameStream.Event> end(
-      CompletableFuture<FrameStream.Out> out, BlockingQueue<Object> got) {
+      CompletableFuture<FrameStream.Sender> out, BlockingQueue<Object> got) {
     Behavior<FrameStream.Event> noting =
         Behaviors.receiveMessage(
             event -> {
@@ -123,7 +123,7 @@ final class ChannelsTest {
   private void exchangeFrames(ControlClient client, InetSocketAddress manager)
       throws InterruptedException {
     BlockingQueue<Object> atAgent = new LinkedBlockingQueue<>();
-    CompletableFuture<FrameStream.Out> fromAgent = new CompletableFuture<>();
+    CompletableFuture<FrameStream.Sender> fromAgent = new CompletableFuture<>();
     await(client.session(manager, "/session", LIMIT, end(fromAgent, atAgent)));
     Frame large = new Frame.Role("ü".repeat(200_000));
     await(fromManager).send(large);
@@ -148,7 +148,7 @@ final class ChannelsTest {
 
   @Test
   void theLastFrameArrivesBeforeTheEnd() throws InterruptedException {
-    CompletableFuture<FrameStream.Out> out = new CompletableFuture<>();
+    CompletableFuture<FrameStream.Sender> out = new CompletableFuture<>();
     await(
         port.client(pki.worker("w1"))
             .session(port.address(), "/session", LIMIT, end(out, new LinkedBlockingQueue<>())));
@@ -182,7 +182,7 @@ final class ChannelsTest {
                             .map(
                                 upgrade ->
                                     upgrade.handleMessagesWith(
-                                        FrameStream.of(end(fromManager, atManager))))
+                                        FrameStream.webSocketFlow(end(fromManager, atManager))))
                             .orElse(ControlJson.ok("earlier"))));
     assertThat(await(port.client(pki.worker("w1")).get(earlier.localAddress(), "/", String.class)))
         .isEqualTo("earlier");
@@ -231,7 +231,7 @@ final class ChannelsTest {
     await(
         port.client(worker)
             .session(port.address(), "/session", LIMIT, end(new CompletableFuture<>(), got)));
-    worker.block(Set.of(new NodeId("m1")));
+    worker.blockNodes(Set.of(new NodeId("m1")));
     await(fromManager).send(new Frame.Again());
     assertThat(next(got))
         .isEqualTo(new FrameStream.Event.Closed("node m1 is not allowed here any more"));

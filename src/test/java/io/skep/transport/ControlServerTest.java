@@ -189,7 +189,7 @@ final class ControlServerTest {
                       Sink.<Message>ignore(), Source.<Message>maybe(), Keep.left()));
       assertThat(await(session.first()).isValid()).isTrue();
 
-      worker.block(Set.of(new NodeId("m1")));
+      worker.blockNodes(Set.of(new NodeId("m1")));
 
       assertThatThrownBy(() -> await(session.second()))
           .hasStackTraceContaining("node m1 is not allowed here any more");

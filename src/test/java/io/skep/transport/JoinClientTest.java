@@ -124,7 +124,7 @@ final class JoinClientTest {
     joinService.lead = new LeaderInfo.Unknown();
     try (ControlPort port = port(joinService, joinService.pki.manager("m1"))) {
       JoinClient.Attempt<JoinedNode> attempt = join(port, joinService.workerToken);
-      joinService.lead = new LeaderInfo.Here();
+      joinService.lead = new LeaderInfo.ThisNode();
 
       assertThat(await(attempt.result()).response().node()).isEqualTo("n1");
     }
@@ -161,7 +161,7 @@ final class JoinClientTest {
     TestJoinService following = new TestJoinService(joinService.pki);
     try (ControlPort leader = port(joinService, joinService.pki.manager("m1"));
         ControlPort follower = port(following, joinService.pki.manager("m2"))) {
-      following.lead = new LeaderInfo.At(leader.address());
+      following.lead = new LeaderInfo.OtherNode(leader.address());
 
       JoinedNode joinedNode = await(join(follower, joinService.managerToken).result());
 
@@ -180,7 +180,7 @@ final class JoinClientTest {
     joinService.roles.put(new NodeId("w1"), NodeRole.MANAGER);
     try (ControlPort leader = port(joinService, joinService.pki.manager("m1"));
         ControlPort follower = port(following, joinService.pki.manager("m2"))) {
-      following.lead = new LeaderInfo.At(leader.address());
+      following.lead = new LeaderInfo.OtherNode(leader.address());
       RenewalRequest ask =
           new RenewalRequest(CertificateRequest.create(new SecureRandom()).request());
       ControlClient client = follower.client(joinService.pki.worker("w1"));
@@ -215,7 +215,7 @@ final class JoinClientTest {
         joinService.pki.credentials(
             TestPki.certified(
                 certificateAuthority,
-                joinService.root(),
+                joinService.rootCertificate(),
                 identity,
                 Instant.now().plus(Duration.ofDays(1))));
     try (ControlPort port = port(joinService, early)) {
@@ -260,8 +260,8 @@ final class JoinClientTest {
         .start(applicant(token), List.of("127.0.0.1:" + port.address().getPort()));
   }
 
-  private static JoinClient.Applicant applicant(String token) {
-    return new JoinClient.Applicant(token, "active", "127.0.0.1", "127.0.0.1:2377", null);
+  private static JoinClient.JoinData applicant(String token) {
+    return new JoinClient.JoinData(token, "active", "127.0.0.1", "127.0.0.1:2377", null);
   }
 
   private static void assertRefused(

@@ -9,7 +9,7 @@ final class PolicyRequestsTest {
   private final PolicyRequests requests = new PolicyRequests();
 
   private long dueIn(int rounds) {
-    return IntStream.range(0, rounds).filter(round -> requests.isDue()).count();
+    return IntStream.range(0, rounds).filter(round -> requests.tickAndCheckDue()).count();
   }
 
   @Test
@@ -24,7 +24,7 @@ final class PolicyRequestsTest {
     assertThat(dueIn(2)).isEqualTo(2);
     requests.recordFetched("a");
     assertThat(dueIn(59)).isZero();
-    assertThat(requests.isDue()).isTrue();
+    assertThat(requests.tickAndCheckDue()).isTrue();
   }
 
   @Test
@@ -33,7 +33,7 @@ final class PolicyRequestsTest {
     requests.recordFetched("a");
     requests.announce(null);
     assertThat(requests.announce("a")).isFalse();
-    assertThat(requests.isDue()).isFalse();
+    assertThat(requests.tickAndCheckDue()).isFalse();
   }
 
   @Test
@@ -41,6 +41,6 @@ final class PolicyRequestsTest {
     requests.announce("a");
     requests.announce("b");
     requests.recordFetched("a");
-    assertThat(requests.isDue()).isTrue();
+    assertThat(requests.tickAndCheckDue()).isTrue();
   }
 }

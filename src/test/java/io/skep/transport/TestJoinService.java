@@ -27,7 +27,7 @@ final class TestJoinService implements JoinService {
   final List<NodeId> removed = new CopyOnWriteArrayList<>();
   final AtomicInteger asked = new AtomicInteger();
   volatile String issuer;
-  volatile LeaderInfo lead = new LeaderInfo.Here();
+  volatile LeaderInfo lead = new LeaderInfo.ThisNode();
   volatile Duration valid = Duration.ofHours(1);
   volatile Duration skew = Duration.ZERO;
 
@@ -39,7 +39,7 @@ final class TestJoinService implements JoinService {
   }
 
   @Override
-  public String root() {
+  public String rootCertificate() {
     return pki.root().certificate();
   }
 
@@ -58,7 +58,7 @@ final class TestJoinService implements JoinService {
     asked.incrementAndGet();
     from.add(address);
     NodeRole role =
-        JoinToken.role(ask.token(), workerToken, managerToken)
+        JoinToken.roleOf(ask.token(), workerToken, managerToken)
             .orElseThrow(JoinService::invalidToken);
     Identity identity = pki.identity("n" + asked.get(), role);
     roles.put(identity.node(), role);
@@ -68,7 +68,7 @@ final class TestJoinService implements JoinService {
             identity.cluster().value(),
             role.toString(),
             sign(ask.request(), identity),
-            root(),
+            rootCertificate(),
             List.of("127.0.0.1:2377")));
   }
 
@@ -78,7 +78,7 @@ final class TestJoinService implements JoinService {
     NodeRole role = roles.getOrDefault(node, NodeRole.WORKER);
     Identity identity = pki.identity(node.value(), role);
     return CompletableFuture.completedFuture(
-        new RenewalResponse(role.toString(), sign(ask.request(), identity), root()));
+        new RenewalResponse(role.toString(), sign(ask.request(), identity), rootCertificate()));
   }
 
   @Override
@@ -86,14 +86,15 @@ final class TestJoinService implements JoinService {
     return new CertificatePolicy(
         roles.getOrDefault(node, NodeRole.WORKER).toString(),
         issuer,
-        root(),
+        rootCertificate(),
         new Roster(removed.size(), List.of(), removed.subList((int) known, removed.size())));
   }
 
   @Override
   public CompletionStage<RenewalResponse> readmit(RejoinRequest ask, String address) {
     return renew(
-        ask.proof().verify(ask.request(), root()).node(), new RenewalRequest(ask.request()));
+        ask.proof().verify(ask.request(), rootCertificate()).node(),
+        new RenewalRequest(ask.request()));
   }
 
   private String sign(String request, Identity identity) {

@@ -50,7 +50,7 @@ final class TransfersTest {
 
   private static final class Player implements Carrier<Play> {
     @Override
-    public Class<Play> kind() {
+    public Class<Play> cargoType() {
       return Play.class;
     }
 
@@ -75,7 +75,7 @@ final class TransfersTest {
   private final Map<NodeId, NodeTransfers> nodes = new ConcurrentHashMap<>();
   private final NodeJob job =
       TestJobs.of(new LiveView(), (node, question, _) -> ask(node, question));
-  private final Transfers transfers = new Transfers(job, job.questions());
+  private final Transfers transfers = new Transfers(job, job.newClient());
 
   @BeforeEach
   void open() {

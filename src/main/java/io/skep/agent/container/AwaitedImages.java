@@ -60,7 +60,7 @@ public final class AwaitedImages {
   }
 
   public CompletableFuture<AgentAnswer> answer(AgentQuestion.FindImages request) {
-    return calls.runLong(
+    return calls.runSlowCall(
         timeout,
         () ->
             engine
@@ -76,7 +76,7 @@ public final class AwaitedImages {
 
   public CompletableFuture<AgentAnswer> answer(AgentQuestion.AskRegistry request) {
     RegistryAuth auth = request.auth();
-    return calls.runLong(
+    return calls.runSlowCall(
         timeout,
         () ->
             new AgentAnswer.RegistrySaid( // the error; empty if a pull would work

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the request with which Docker Engine creates a task's container. Blocks. */
-record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets) {
+record ContainerRequests(Engine engine, PayloadFiles secretFiles, TaskSockets sockets) {
   /** Expands the spec's templates, and creates the API socket, secrets and configs to mount. */
   ContainerRequest build(AssignedTask task) {
     ContainerSpec expanded =
@@ -23,13 +23,13 @@ record ContainerRequests(Engine engine, PayloadFiles files, TaskSockets sockets)
             .withVolumeNames(
                 task,
                 sockets.mounts(task, expanded).stream()
-                    .map(it -> ProjectLabels.addTo(it, task))
+                    .map(it -> ProjectLabels.withVolumeLabels(it, task))
                     .toList());
     requireMountable(TaskWork.spec(task), mounts);
     return ContainerRequest.of(
             task,
             expanded.withExpandedTemplates(expanded.hostname(), expanded.env(), mounts),
-            files.write(task, expanded, engine::confinement))
+            secretFiles.write(task, expanded, engine::confinement))
         .withOptions(new SharedContainers(engine).resolvedOptions(task));
   }
 

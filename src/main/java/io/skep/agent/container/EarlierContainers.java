@@ -8,7 +8,7 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.FormerNodes;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.protocol.AssignedTask;
 import java.time.Duration;
@@ -139,7 +139,7 @@ public final class EarlierContainers {
         Duration grace =
             gracePeriods.getOrDefault(
                 each.label(TaskLabels.SERVICE_ID), TaskWork.DEFAULT_STOP_GRACE);
-        var _ = calls.runLong(grace.plus(callTimeout), () -> stop(each, grace));
+        var _ = calls.runSlowCall(grace.plus(callTimeout), () -> stop(each, grace));
       }
     }
     return former;
@@ -155,8 +155,9 @@ public final class EarlierContainers {
                 gracePeriods.put(
                     id, nanos == 0 ? TaskWork.DEFAULT_STOP_GRACE : Duration.ofNanos(nanos)));
     desiredTasks.values().stream()
-        .filter(task -> !OneOff.isOneOff(task.serviceId()))
-        .forEach(task -> gracePeriods.put(task.serviceId().value(), TaskWork.stopGrace(task)));
+        .filter(task -> !OneOffNames.isOneOff(task.serviceId()))
+        .forEach(
+            task -> gracePeriods.put(task.serviceId().value(), TaskWork.stopGracePeriod(task)));
     return gracePeriods;
   }
 

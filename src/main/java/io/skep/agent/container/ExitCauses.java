@@ -31,7 +31,7 @@ record ExitCauses(Engine engine) {
    * if the engine is unreachable: it may have stopped the container, and can tell once it is back.
    */
   Optional<Ending> find(String container) {
-    FutureTask<Optional<Ending>> query = new FutureTask<>(() -> engine.ending(container));
+    FutureTask<Optional<Ending>> query = new FutureTask<>(() -> engine.terminationCause(container));
     Thread.ofVirtual().name("engine-call").start(query);
     try {
       return query.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

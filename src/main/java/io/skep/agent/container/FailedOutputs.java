@@ -50,7 +50,7 @@ public final class FailedOutputs {
 
   /** Starts reading in the background, by container ID if known: the next task may rename it. */
   public synchronized void capture(AssignedTask task, TaskStatus status) {
-    if (LastOutputLabel.allows(task.serviceLabels()) && !cache.containsKey(task.id())) {
+    if (LastOutputLabel.allowsStoring(task.serviceLabels()) && !cache.containsKey(task.id())) {
       cache.put(
           task.id(),
           String.valueOf(status.err()).startsWith(TaskWork.START_FAILED_PREFIX)
@@ -93,7 +93,7 @@ public final class FailedOutputs {
 
   /** Uses the queue for long calls, so that reading does not delay the start of the next task. */
   private CompletableFuture<TaskOutput> readAsync(String container) {
-    return calls.runLong(
+    return calls.runSlowCall(
         READ_TIMEOUT,
         () ->
             engine

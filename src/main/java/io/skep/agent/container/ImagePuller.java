@@ -41,13 +41,13 @@ public final class ImagePuller {
     this.settings = settings;
   }
 
-  public Pull fetch(AssignedTask task) {
-    return fetch(new PullKey(TaskWork.image(task), task.registryAuth()));
+  public Pull pullOrJoin(AssignedTask task) {
+    return pullOrJoin(new PullKey(TaskWork.image(task), task.registryAuth()));
   }
 
   /** Pulls another image with the task's credentials, without waiting for the result. */
-  public void fetchInBackground(AssignedTask task, String image) {
-    fetch(new PullKey(image, task.registryAuth()));
+  public void pullInBackground(AssignedTask task, String image) {
+    pullOrJoin(new PullKey(image, task.registryAuth()));
   }
 
   /** Handles the leader's request to pull an image before a task needs it. */
@@ -57,7 +57,7 @@ public final class ImagePuller {
         .thenCompose(
             needed ->
                 needed
-                    ? fetch(new PullKey(request.image(), request.auth())).done()
+                    ? pullOrJoin(new PullKey(request.image(), request.auth())).done()
                     : CompletableFuture.completedFuture(Optional.<String>empty()))
         .handle(
             (pullError, failure) -> new AgentAnswer.Pulled(failure == null && pullError.isEmpty()));
@@ -68,7 +68,7 @@ public final class ImagePuller {
     return !image.startsWith("sha256:") && !(image.contains("@") && engine.hasImage(image));
   }
 
-  private Pull fetch(PullKey key) {
+  private Pull pullOrJoin(PullKey key) {
     Pull pull = inProgress.computeIfAbsent(key, this::startPull);
     CompletableFuture<Optional<String>> _ =
         pull.done().whenComplete((done, failure) -> inProgress.remove(key, pull));
@@ -78,7 +78,7 @@ public final class ImagePuller {
   private Pull startPull(PullKey key) {
     CompletableFuture<Boolean> responded = new CompletableFuture<>();
     CompletableFuture<Optional<String>> done =
-        calls.runLong(settings.pullTimeout(), () -> pull(key, responded));
+        calls.runSlowCall(settings.pullTimeout(), () -> pull(key, responded));
     CompletableFuture<Optional<String>> _ =
         done.whenComplete((ended, failure) -> responded.complete(true));
     return new Pull(responded, done);

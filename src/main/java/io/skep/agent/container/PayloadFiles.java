@@ -44,7 +44,7 @@ public final class PayloadFiles {
   }
 
   /** A file to write: its contents, its owner and mode, and its path in the container. */
-  private record PayloadFile(
+  private record TargetFile(
       String kind, String name, Payload payload, FileTarget file, Path target) {}
 
   /**
@@ -54,7 +54,7 @@ public final class PayloadFiles {
    * or the owner of a file is not a number.
    */
   List<Mount> write(AssignedTask task, ContainerSpec spec, Supplier<Confinement> confinement) {
-    List<PayloadFile> files = files(task, spec);
+    List<TargetFile> files = files(task, spec);
     if (files.isEmpty()) {
       return List.of();
     }
@@ -66,11 +66,11 @@ public final class PayloadFiles {
                     new TemplateException(
                         "this node has no file system in memory (tmpfs) for secrets and configs"));
     List<Mount> mounts = new ArrayList<>();
-    for (PayloadFile each : files) {
+    for (TargetFile each : files) {
       byte[] bytes = contents(task, spec, each, files);
       Path file = directory.resolve(Integer.toString(mounts.size()));
       try {
-        write(file, bytes, each.file(), confinement.get());
+        writeFile(file, bytes, each.file(), confinement.get());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -84,7 +84,7 @@ public final class PayloadFiles {
    * driver, because the error is stored in the event log and might quote that value.
    */
   private static byte[] contents(
-      AssignedTask task, ContainerSpec spec, PayloadFile file, List<PayloadFile> files) {
+      AssignedTask task, ContainerSpec spec, TargetFile file, List<TargetFile> files) {
     List<Payload> accessed = new ArrayList<>(List.of(file.payload()));
     try {
       return TaskTemplates.expandPayload(
@@ -108,7 +108,7 @@ public final class PayloadFiles {
 
   /** Returns the unexpanded payload that a template refers to, and adds it to {@code accessed}. */
   private static String referencedPayload(
-      String kind, String name, List<PayloadFile> files, List<Payload> accessed) {
+      String kind, String name, List<TargetFile> files, List<Payload> accessed) {
     Payload payload =
         files.stream()
             .filter(each -> each.kind().equals(kind) && each.name().equals(name))
@@ -119,7 +119,7 @@ public final class PayloadFiles {
     return new String(Base64.getDecoder().decode(payload.base64()), StandardCharsets.UTF_8);
   }
 
-  private static void write(Path file, byte[] bytes, FileTarget target, Confinement confinement)
+  private static void writeFile(Path file, byte[] bytes, FileTarget target, Confinement confinement)
       throws IOException {
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {
       next.out().write(bytes);
@@ -169,8 +169,8 @@ public final class PayloadFiles {
     tmpfs.delete(task.id().value());
   }
 
-  private static List<PayloadFile> files(AssignedTask task, ContainerSpec spec) {
-    List<PayloadFile> files = new ArrayList<>();
+  private static List<TargetFile> files(AssignedTask task, ContainerSpec spec) {
+    List<TargetFile> files = new ArrayList<>();
     List<SecretReference> secrets = spec.secrets();
     for (SecretReference each : secrets == null ? List.<SecretReference>of() : secrets) {
       add(files, task, "secret", each.secretId(), each.secretName(), each.file(), SECRETS);
@@ -183,7 +183,7 @@ public final class PayloadFiles {
   }
 
   private static void add(
-      List<PayloadFile> files,
+      List<TargetFile> files,
       AssignedTask task,
       String kind,
       @Nullable String id,
@@ -199,7 +199,7 @@ public final class PayloadFiles {
             .findFirst();
     String target = Objects.requireNonNullElse(file.name(), "");
     files.add(
-        new PayloadFile(
+        new TargetFile(
             kind,
             target,
             payload.orElseThrow(() -> new TemplateException(kind + " not found: " + name)),

@@ -15,7 +15,7 @@ import java.util.List;
  */
 record RemoteVolumes(Engine engine) {
   /** Returns the status of a started container, with its remote and anonymous volumes added. */
-  TaskStatus addTo(TaskStatus status, AssignedTask task) {
+  TaskStatus addVolumesTo(TaskStatus status, AssignedTask task) {
     List<String> remote =
         LocalVolumes.writable(task.spec()).stream()
             .filter(source -> isRemote(TaskTemplates.expandText(task, source)))

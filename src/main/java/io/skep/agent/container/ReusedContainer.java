@@ -32,7 +32,7 @@ record ReusedContainer(Engine engine, AssignedTask task) {
         || previous.name().equals(task.name())) {
       return Optional.empty();
     }
-    engine.stop(id, TaskWork.stopGrace(task)); // A user may just have started it.
+    engine.stop(id, TaskWork.stopGracePeriod(task)); // A user may just have started it.
     return engine
         .reuse(id, task.name())
         .map(

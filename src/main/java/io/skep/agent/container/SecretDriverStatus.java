@@ -12,7 +12,7 @@ public final class SecretDriverStatus {
   /** Whether the leader is still fetching the task's secrets from their drivers. */
   public static boolean arePending(AssignedTask task) {
     DriverSupply supply = task.dependencies().drivers();
-    return supply != null && supply.awaited();
+    return supply != null && supply.awaitsDrivers();
   }
 
   /** Returns the error if a driver has failed to supply one of the task's secrets. */

@@ -2,7 +2,7 @@ package io.skep.agent.container;
 
 import io.skep.agent.engine.ContainerSummary;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.LocalVolumes;
@@ -57,9 +57,9 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
   /** Whether the task can be blocked at all. A one-off task ({@code skep run}) cannot. */
   public static boolean appliesTo(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
-    return !OneOff.isOneOff(task.serviceId())
+    return !OneOffNames.isOneOff(task.serviceId())
         && (needsExclusiveSlot(task)
-            || SlotVolumes.areKept(task)
+            || SlotVolumes.keepsAnonymous(task)
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
 
@@ -87,7 +87,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
    */
   boolean isLeftOver(ContainerSummary container) {
     return formerNodes.contains(container.label(TaskLabels.NODE_ID))
-        && container.label(TaskLabels.VOLUMES).isEmpty();
+        && container.label(TaskLabels.CLUSTER_VOLUMES).isEmpty();
   }
 
   private Owner owner(AssignedTask task, ContainerSummary container) {

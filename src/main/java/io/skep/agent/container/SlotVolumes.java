@@ -3,7 +3,7 @@ package io.skep.agent.container;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.Immutable;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.inventory.InventoryQuery;
 import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.container.Mount;
@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 record SlotVolumes(Engine engine) {
   /** Whether anonymous volumes outlive the task. A {@code skep run} task gets empty ones. */
-  static boolean areKept(AssignedTask task) {
-    return !OneOff.isOneOff(task.serviceId()) && AnonymousVolumes.areKept(task.serviceLabels());
+  static boolean keepsAnonymous(AssignedTask task) {
+    return !OneOffNames.isOneOff(task.serviceId())
+        && AnonymousVolumes.areKept(task.serviceLabels());
   }
 
   /** Returns the mounts plus the image's volumes, with a name for each anonymous volume. */
   @Nullable List<Mount> withVolumeNames(AssignedTask task, @Nullable List<Mount> specMounts) {
-    if (!areKept(task)) {
+    if (!keepsAnonymous(task)) {
       return specMounts;
     }
     List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(specMounts, List.of()));
@@ -105,7 +106,7 @@ record SlotVolumes(Engine engine) {
 
   /** Returns the names of the kept anonymous volumes that the task's container writes to. */
   List<String> volumeNames(AssignedTask task) {
-    return !areKept(task)
+    return !keepsAnonymous(task)
         ? List.of()
         : engine.list(Map.of(TaskLabels.TASK_ID, task.id().value())).stream()
             .flatMap(container -> container.writableVolumes().stream())

@@ -12,7 +12,7 @@ public sealed interface TaskPlan {
   record Idle() implements TaskPlan {}
 
   /** Enter this state, which needs no work on the engine. */
-  record Enter(TaskState state, String message) implements TaskPlan {}
+  record EnterState(TaskState state, String message) implements TaskPlan {}
 
   /** Pull the image and create the container; the task is then READY. */
   record Prepare() implements TaskPlan {}
@@ -34,11 +34,13 @@ public sealed interface TaskPlan {
       return new ShutDown();
     }
     return switch (current) {
-      case NEW, PENDING, ASSIGNED -> new Enter(TaskState.ACCEPTED, "accepted");
-      case ACCEPTED -> new Enter(TaskState.PREPARING, "preparing");
+      case NEW, PENDING, ASSIGNED -> new EnterState(TaskState.ACCEPTED, "accepted");
+      case ACCEPTED -> new EnterState(TaskState.PREPARING, "preparing");
       case PREPARING -> new Prepare();
       case READY ->
-          desired.isAfter(TaskState.READY) ? new Enter(TaskState.STARTING, "starting") : new Idle();
+          desired.isAfter(TaskState.READY)
+              ? new EnterState(TaskState.STARTING, "starting")
+              : new Idle();
       case STARTING -> new Start();
       case RUNNING -> new Inspect();
       case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> new Idle();

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
  * The agent's immutable in-memory state of a task. The task's state only moves forward.
  *
  * @param unreported the latest reports that the managers may not have stored yet
- * @param awaitsAuth whether registry credentials, secrets or configs were lost in a restart of the
- *     daemon, so that the task cannot be prepared until the managers assign it again
+ * @param awaitsCredentials whether registry credentials, secrets or configs were lost in a restart
+ *     of the daemon, so that the task cannot be prepared until the managers assign it again
  */
 public record TaskRecord(
-    AssignedTask task, TaskStatus status, List<TaskReport> unreported, boolean awaitsAuth) {
+    AssignedTask task, TaskStatus status, List<TaskReport> unreported, boolean awaitsCredentials) {
   private static final int MAX_UNREPORTED = 32;
 
   public TaskRecord {
@@ -40,8 +40,8 @@ public record TaskRecord(
   }
 
   /** Whether lost secrets or configs block the container's creation, which CSI volumes defer. */
-  public boolean awaitsPayloads() {
-    return awaitsAuth && !task.dependencies().volumes().isEmpty() && !hasContainer();
+  public boolean awaitsSecrets() {
+    return awaitsCredentials && !task.dependencies().volumes().isEmpty() && !hasContainer();
   }
 
   /** Applies a new assignment. The desired state only moves forward, too. */
@@ -90,15 +90,15 @@ public record TaskRecord(
     List<TaskReport> all = new ArrayList<>(unreported);
     all.addAll(reports);
     return new TaskRecord(
-        task, reports.isEmpty() ? status : reports.getLast().status(), all, awaitsAuth);
+        task, reports.isEmpty() ? status : reports.getLast().status(), all, awaitsCredentials);
   }
 
   public TaskRecord withoutReport(TaskReport stored) {
     Stream<TaskReport> remaining = unreported.stream().filter(each -> !each.equals(stored));
-    return new TaskRecord(task, status, remaining.toList(), awaitsAuth);
+    return new TaskRecord(task, status, remaining.toList(), awaitsCredentials);
   }
 
   public StoredTask toStoredTask() {
-    return new StoredTask(task, status, unreported, awaitsAuth);
+    return new StoredTask(task, status, unreported, awaitsCredentials);
   }
 }

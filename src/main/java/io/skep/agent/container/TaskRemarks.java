@@ -21,7 +21,7 @@ final class TaskRemarks {
     notReusedNotes.put(task, " (" + TaskStatus.NEW_CONTAINER + reason + ")");
   }
 
-  String suffixFor(TaskId task) {
+  String messageSuffix(TaskId task) {
     return cachedImageNotes.getOrDefault(task, "") + notReusedNotes.getOrDefault(task, "");
   }
 

@@ -5,7 +5,7 @@ import io.skep.agent.host.ApiSockets;
 import io.skep.agent.host.HostSockets;
 import io.skep.agent.host.TmpfsDirectory;
 import io.skep.model.Principal;
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Mount;
 import io.skep.protocol.AssignedTask;
@@ -47,12 +47,12 @@ public final class TaskSockets {
     if (specMounts.isEmpty()) {
       return specMounts;
     }
-    SocketLabels labels = labels(task);
+    DockerSocketLabels labels = labels(task);
     ApiSockets server = api;
     if (server == null) {
       if (labels.role() != null) {
         throw EngineException.refused(
-            SocketLabels.ROLE + " needs the engine on the same host as Skep");
+            DockerSocketLabels.ROLE + " needs the engine on the same host as Skep");
       }
       return specMounts;
     }
@@ -118,7 +118,7 @@ public final class TaskSockets {
     }
   }
 
-  private static SocketLabels labels(AssignedTask task) {
-    return SocketLabels.of(task.serviceLabels(), task.spec());
+  private static DockerSocketLabels labels(AssignedTask task) {
+    return DockerSocketLabels.of(task.serviceLabels(), task.spec());
   }
 }

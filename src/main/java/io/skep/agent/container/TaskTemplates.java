@@ -1,6 +1,6 @@
 package io.skep.agent.container;
 
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.template.SpecTemplates;
 import io.skep.model.template.TaskContext;
@@ -23,8 +23,8 @@ final class TaskTemplates {
     TaskDependencies dependencies = task.dependencies();
     String slot = task.slot() == 0 ? task.nodeId().value() : Long.toString(task.slot());
     return new TaskContext(
-        OneOff.owner(task.serviceId()).value(),
-        OneOff.ownerName(task.serviceName()),
+        OneOffNames.originService(task.serviceId()).value(),
+        OneOffNames.originName(task.serviceName()),
         task.serviceLabels(),
         task.nodeId().value(),
         dependencies.hostname(),
@@ -37,7 +37,7 @@ final class TaskTemplates {
 
   /** Expands one field of a spec that {@link #expandSpec} has accepted. */
   static String expandText(AssignedTask task, String template) {
-    return Template.expand(template, context(task).dot());
+    return Template.expand(template, context(task).templateData());
   }
 
   /** Returns the spec with its templates expanded; throws {@link TemplateException}. */
@@ -51,7 +51,7 @@ final class TaskTemplates {
    */
   static byte[] expandPayload(
       AssignedTask task,
-      ContainerSpec expanded,
+      ContainerSpec expandedSpec,
       Payload payload,
       Map<String, Function<String, String>> lookups) {
     byte[] bytes = Base64.getDecoder().decode(payload.base64());
@@ -65,9 +65,9 @@ final class TaskTemplates {
     String out =
         Template.expand(
             source,
-            context(task).dot(),
+            context(task).templateData(),
             Map.of(
-                "env", arguments -> envValue(expanded, singleArgument("env", arguments)),
+                "env", arguments -> envValue(expandedSpec, singleArgument("env", arguments)),
                 "secret", arguments -> lookUp(lookups, "secret", arguments),
                 "config", arguments -> lookUp(lookups, "config", arguments)));
     return out.getBytes(StandardCharsets.UTF_8);

@@ -11,7 +11,7 @@ import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.ProjectLabels;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.Immutable;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.ExpectedVolume;
 import io.skep.model.data.Program;
@@ -47,7 +47,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
     try {
       Request request = buildRequest(task);
       Optional<? extends Obstacle> obstacle = gate.beforeCreate(request);
-      if (obstacle.isEmpty() && OneOff.isOneOff(task.serviceId()) && engine.hasVolumes()) {
+      if (obstacle.isEmpty() && OneOffNames.isOneOff(task.serviceId()) && engine.hasVolumes()) {
         // Check this early, so that the skep run client gets the error before it attaches.
         obstacle = gate.findSecondWriter(request);
       }
@@ -83,11 +83,11 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   }
 
   private static String waitMessage(AssignedTask task, Request request, Obstacle obstacle) {
-    String service = OneOff.ownerName(task.serviceName());
+    String service = OneOffNames.originName(task.serviceName());
     return switch (obstacle) {
       case LostVolume lost when task.dependencies().localVolumes() == null ->
           TaskStatus.AWAITS_DATA + lost.message() + "; see the label " + DataPolicy.LABEL;
-      case LostVolume lost when lost.recorded() || OneOff.isOneOff(task.serviceId()) ->
+      case LostVolume lost when lost.isKnownToLeader() || OneOffNames.isOneOff(task.serviceId()) ->
           TaskStatus.AWAITS_DATA + lost.message() + "; see skep why " + service;
       case LostVolume lost -> "waiting for the leader to check volume " + lost.volume();
       case SecondWriter it when it.other().isInSameSlot(request.container()) ->
@@ -95,13 +95,13 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
       case SecondWriter(String volume, VolumeWriter other) ->
           "%s%s to stop, as both would run the same program on volume %s; if that is meant, label the service %s=true"
               .formatted(
-                  TaskStatus.AWAITS_WRITER, other.container(), volume, DataPolicy.SHARE_LABEL);
+                  TaskStatus.VOLUME_BUSY_PREFIX, other.container(), volume, DataPolicy.SHARE_LABEL);
     };
   }
 
   private Request buildRequest(AssignedTask task) throws IOException {
     ContainerSpec spec = Objects.requireNonNull(task.spec().containerSpec());
-    List<ExpectedVolume> recorded = task.dependencies().localVolumes();
+    List<ExpectedVolume> leaderRecords = task.dependencies().localVolumes();
     Map<String, Boolean> mounts = new TreeMap<>();
     try {
       LocalVolumes.readOnly(task.spec()).forEach(name -> mounts.put(name, false));
@@ -112,7 +112,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
     }
     mounts.keySet().removeIf(name -> !LocalVolumes.isVolumeName(name));
     List<ExpectedVolume> expected =
-        recorded == null ? expectedFromHomes(task, spec, !mounts.isEmpty()) : recorded;
+        leaderRecords == null ? expectedFromHomes(task, spec, !mounts.isEmpty()) : leaderRecords;
     expected.stream()
         .map(ExpectedVolume::name)
         .filter(name -> isSlotAnonymousVolume(task, name))
@@ -128,7 +128,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   private void createDeviceVolumes(
       AssignedTask task, ContainerSpec spec, List<ExpectedVolume> expected) {
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
-      VolumeOptions options = ProjectLabels.addTo(mount, task).volumeOptions();
+      VolumeOptions options = ProjectLabels.withVolumeLabels(mount, task).volumeOptions();
       LogDriver driver = options == null ? null : options.driverConfig();
       Map<String, String> settings = driver == null ? null : driver.options();
       if (options != null
@@ -159,7 +159,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
     Map<String, Boolean> required = new TreeMap<>();
     for (String source : engine.hasVolumes() ? task.dependencies().homes() : List.<String>of()) {
       Stream<String> names =
-          !source.equals(AnonymousVolumes.SOURCE)
+          !source.equals(AnonymousVolumes.PLACEHOLDER)
               ? Stream.of(source)
                   .filter(it -> hasNamedVolumes && LocalVolumes.writable(task.spec()).contains(it))
                   .map(it -> TaskTemplates.expandText(task, it))
@@ -176,7 +176,9 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
       }
     }
     List<ExpectedVolume.Service> own =
-        List.of(new ExpectedVolume.Service(OneOff.ownerName(task.serviceName()), Program.of(spec)));
+        List.of(
+            new ExpectedVolume.Service(
+                OneOffNames.originName(task.serviceName()), Program.of(spec)));
     // No marker ID; spared from pruning, not claimed by a volume move, and may be emptied.
     return required.entrySet().stream()
         .map(
@@ -196,7 +198,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   /** Whether it is an anonymous volume that the slot keeps, or that a label tells it to adopt. */
   private static boolean isSlotAnonymousVolume(AssignedTask task, String volume) {
     String service = task.serviceName();
-    return SlotVolumes.areKept(task)
+    return SlotVolumes.keepsAnonymous(task)
         && ((AnonymousVolumes.isAnonymousVolume(volume, service)
                 && volume.startsWith(service + "." + task.slot() + "."))
             || AnonymousVolumes.adopted(task.serviceLabels()).stream()

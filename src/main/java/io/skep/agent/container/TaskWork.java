@@ -13,7 +13,7 @@ import io.skep.agent.host.ListeningPorts;
 import io.skep.agent.store.StoredTask;
 import io.skep.agent.store.TaskStore;
 import io.skep.agent.volume.NodeVolumes;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ComposeService;
@@ -101,7 +101,7 @@ public final class TaskWork {
 
   private String messageSuffix(AssignedTask task) {
     return UnsupportedFeatures.messageSuffix(task, networks.unavailableReason())
-        + remarks.suffixFor(task.id());
+        + remarks.messageSuffix(task.id());
   }
 
   /**
@@ -112,7 +112,7 @@ public final class TaskWork {
     if (task.dependencies().volumes().isEmpty() || SecretDriverStatus.failure(task).isPresent()) {
       return create(task, UnaryOperator.identity());
     }
-    if (OneOff.isOneOff(task.serviceId())) {
+    if (OneOffNames.isOneOff(task.serviceId())) {
       // The client of "skep run" attaches before the start, so wait for the volumes here.
       return volumes.create(task, customizer -> create(task, customizer), created -> created);
     }
@@ -210,7 +210,7 @@ public final class TaskWork {
       }
       boolean usesOverlay = usesOverlay(task);
       if (usesOverlay) {
-        networks.prepare();
+        networks.prepareForTask();
       }
       try {
         // The host may have restarted since the container was created.
@@ -266,7 +266,7 @@ public final class TaskWork {
 
   private TaskStatus runningStatus(AssignedTask task, ContainerView container) {
     return new RemoteVolumes(engine)
-        .addTo(taskStatuses.running(container, messageSuffix(task)), task);
+        .addVolumesTo(taskStatuses.running(container, messageSuffix(task)), task);
   }
 
   private StepResult whileStarting(AssignedTask task, ContainerView container) {
@@ -282,14 +282,15 @@ public final class TaskWork {
       case STARTING -> {
         String message = "starting" + WaitMessages.ignoredStartInterval(task, container);
         yield StepResult.of(
-                new RemoteVolumes(engine).addTo(taskStatuses.starting(message, container), task))
+                new RemoteVolumes(engine)
+                    .addVolumesTo(taskStatuses.starting(message, container), task))
             .waitingFor(WaitMessages.healthCheck(task, container));
       }
       case UNHEALTHY ->
           ComposeService.hasComposeBehaviour(task.spec())
               ? failingHealthCheck(
                   new RemoteVolumes(engine)
-                      .addTo(taskStatuses.starting("starting", container), task))
+                      .addVolumesTo(taskStatuses.starting("starting", container), task))
               : StepResult.UNHEALTHY;
     };
   }
@@ -362,7 +363,8 @@ public final class TaskWork {
         TaskStatus status =
             lastStatus.state() == TaskState.RUNNING
                 ? runningStatus(task, ended)
-                : new RemoteVolumes(engine).addTo(taskStatuses.starting("starting", ended), task);
+                : new RemoteVolumes(engine)
+                    .addVolumesTo(taskStatuses.starting("starting", ended), task);
         yield Optional.of(
             StepResult.of(taskStatuses.waiting(status, TaskStatus.STOPPED_BY_USER))
                 .waitingFor(TaskStatus.STOPPED_BY_USER));
@@ -389,7 +391,7 @@ public final class TaskWork {
         found.filter(it -> new SharedContainers(engine).hasLostNamespace(task, it)).isPresent();
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
       if (lastStatus.isUnhealthy()) {
-        networks.awaitFailover(task.id().value(), stopGrace(task));
+        networks.awaitFailover(task.id().value(), stopGracePeriod(task));
       }
       stopOrKill(task, found.get().id());
       found = engine.inspect(task.name());
@@ -429,7 +431,7 @@ public final class TaskWork {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
       if (usesOverlay(task)) {
-        networks.drain(task.id().value(), found.get().pid(), stopGrace(task));
+        networks.drain(task.id().value(), found.get().pid(), stopGracePeriod(task));
       }
       stopOrKill(task, found.get().id());
       found = engine.inspect(task.name());
@@ -442,7 +444,7 @@ public final class TaskWork {
 
   private void stopOrKill(AssignedTask task, String container) {
     try {
-      engine.stop(container, stopGrace(task));
+      engine.stop(container, stopGracePeriod(task));
     } catch (EngineException e) {
       throwIfTemporary(e);
       engine.kill(container);
@@ -475,7 +477,7 @@ public final class TaskWork {
     return Objects.requireNonNullElse(spec(task).image(), "");
   }
 
-  public static Duration stopGrace(AssignedTask task) {
+  public static Duration stopGracePeriod(AssignedTask task) {
     ContainerSpec spec = task.spec().containerSpec();
     Long nanos = spec == null ? null : spec.stopGracePeriod();
     return nanos == null ? DEFAULT_STOP_GRACE : Duration.ofNanos(nanos);

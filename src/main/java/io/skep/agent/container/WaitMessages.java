@@ -31,9 +31,9 @@ public final class WaitMessages {
       case TaskPlan.Start _ -> "waiting for the engine to start the container";
       case TaskPlan.ShutDown _ ->
           "waiting for the container to stop (grace period "
-              + format(TaskWork.stopGrace(task))
+              + format(TaskWork.stopGracePeriod(task))
               + ")";
-      case TaskPlan.Enter _, TaskPlan.Inspect _, TaskPlan.Idle _ -> "";
+      case TaskPlan.EnterState _, TaskPlan.Inspect _, TaskPlan.Idle _ -> "";
     };
   }
 

@@ -40,32 +40,32 @@ record Attributes(
           "trusted.SGI_ACL_DEFAULT");
 
   /** Reads an inode's attributes, with user and group IDs mapped to those of the receiving host. */
-  static Attributes of(Inode inode, FileStatus status, IdMapping owners) throws FileException {
-    Map<String, String> extended = readExtended(inode, owners);
+  static Attributes of(Inode inode, FileStatus status, IdMapping idMapping) throws FileException {
+    Map<String, String> extended = readExtended(inode, idMapping);
     String acl = extended.get(ACL_PREFIX + "access");
     return new Attributes(
         acl == null ? status.mode() : modeFromAcl(status.mode(), HexFormat.of().parseHex(acl)),
-        owners.user(status.user()),
-        owners.group(status.group()),
+        idMapping.user(status.user()),
+        idMapping.group(status.group()),
         status.accessed(),
         status.modified(),
         extended);
   }
 
-  private static Map<String, String> readExtended(Inode inode, IdMapping owners)
+  private static Map<String, String> readExtended(Inode inode, IdMapping idMapping)
       throws FileException {
     Map<String, String> all = new TreeMap<>();
     long bytes = 0;
-    for (String name : inode.attributeNames()) {
+    for (String name : inode.xattrNames()) {
       boolean isCopied =
           COPIED_PREFIXES.stream().anyMatch(name::startsWith) && !HOST_SPECIFIC.contains(name);
-      byte[] value = isCopied ? inode.attribute(name) : null;
+      byte[] value = isCopied ? inode.xattrOrNull(name) : null;
       if (value != null) {
         bytes += name.length() + value.length;
         if (bytes > MAX_XATTR_BYTES) {
           throw new FileException("its extended attributes are larger than 8 MiB");
         }
-        all.put(name, HexFormat.of().formatHex(owners.mapAttribute(name, value)));
+        all.put(name, HexFormat.of().formatHex(idMapping.mapAttribute(name, value)));
       }
     }
     return all;
@@ -115,7 +115,7 @@ record Attributes(
     for (int count = in.readUnsignedShort(); count > 0; count--) {
       String name = Wire.readText(in);
       remaining -= name.length();
-      byte[] value = Wire.readBytes(in, in.readInt(), Math.min(remaining, Kernel.BUFFER_BYTES));
+      byte[] value = Wire.readBytes(in, in.readInt(), Math.min(remaining, Syscalls.BUFFER_BYTES));
       remaining -= value.length;
       extended.put(name, HexFormat.of().formatHex(value));
     }
@@ -160,12 +160,12 @@ record Attributes(
   private void replaceExtended(Inode inode, Map<String, String> existing) throws FileException {
     for (Map.Entry<String, String> each : existing.entrySet()) {
       if (!each.getValue().equals(extended.get(each.getKey()))) {
-        inode.removeAttribute(each.getKey());
+        inode.removeXattr(each.getKey());
       }
     }
     for (Map.Entry<String, String> each : extended.entrySet()) {
       try {
-        inode.setAttribute(each.getKey(), HexFormat.of().parseHex(each.getValue()));
+        inode.setXattr(each.getKey(), HexFormat.of().parseHex(each.getValue()));
       } catch (FileException e) {
         String name = FileException.displayName(each.getKey());
         throw new FileException(

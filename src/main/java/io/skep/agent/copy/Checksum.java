@@ -13,13 +13,13 @@ final class Checksum {
    * Hashes an entry, with its attributes if {@code exact}. That must be false while the tree may
    * change, because the hard links of one file can then be seen with different attributes.
    */
-  static long of(String name, FileStatus status, IdMapping owners, boolean exact)
+  static long of(String name, FileStatus status, IdMapping idMapping, boolean exact)
       throws FileException {
     long hash = of(name);
     if (exact) {
       hash = mix(hash, status.mode());
-      hash = mix(hash, owners.user(status.user()));
-      hash = mix(hash, owners.group(status.group()));
+      hash = mix(hash, idMapping.user(status.user()));
+      hash = mix(hash, idMapping.group(status.group()));
       hash = mix(hash, Entry.sizeOf(status));
       Instant modified = status.modified();
       hash = mix(mix(hash, modified.getEpochSecond()), modified.getNano());

@@ -22,7 +22,7 @@ final class ChunkReader implements AutoCloseable {
 
   /** Returns the next chunk, whose data is in {@link #bytes}; null at the end. */
   @Nullable FileChunk next(Inode file) throws IOException {
-    Kernel.throwIfInterrupted();
+    Syscalls.throwIfInterrupted();
     while (position >= dataEnd && position < size) {
       // Seeking also waits for a long write that updated the ctime before this read began.
       position = file.nextData(position);

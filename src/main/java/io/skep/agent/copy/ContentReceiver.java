@@ -34,7 +34,7 @@ final class ContentReceiver implements AutoCloseable {
   }
 
   /** Throws if only comparing, or if space is needed and only the engine's reserve is left. */
-  void beforeChange(long neededBytes) throws FileException {
+  void checkCanChange(long neededBytes) throws FileException {
     if (!mayChange) {
       throw new FileException("it has changed since the last pass");
     }
@@ -53,7 +53,7 @@ final class ContentReceiver implements AutoCloseable {
   /** Receives a regular file: all messages from {@link Step#OPEN} to {@link Step#CLOSE}. */
   void receiveFile(Directory directory, String name, boolean isNew) throws IOException {
     if (isNew) {
-      beforeChange(INODE_BYTES);
+      checkCanChange(INODE_BYTES);
     }
     try (Inode file = isNew ? directory.createFile(name) : open(directory, name)) {
       long dirtyBytes = 0;
@@ -71,7 +71,7 @@ final class ContentReceiver implements AutoCloseable {
       long size = in.readLong();
       FileStatus current = file.status();
       if (current.size() != size) {
-        beforeChange(0);
+        checkCanChange(0);
         file.setSize(size);
         current = file.status();
       }
@@ -98,7 +98,7 @@ final class ContentReceiver implements AutoCloseable {
       throw new FileException("the data at offset " + chunk.offset + " have arrived damaged");
     }
     if (mayChange || !hasSameBytes(file, chunk)) {
-      beforeChange(chunk.length);
+      checkCanChange(chunk.length);
       file.write(chunk.offset, buffer, chunk.length);
     }
     return chunk.length;
@@ -117,7 +117,7 @@ final class ContentReceiver implements AutoCloseable {
    */
   private void punch(Inode file, long offset, long length) throws IOException {
     if (mayChange || !hasOnlyZeros(file, offset, offset + length)) {
-      beforeChange(0);
+      checkCanChange(0);
       file.punchHole(offset, length);
     }
   }
@@ -125,7 +125,7 @@ final class ContentReceiver implements AutoCloseable {
   private boolean hasOnlyZeros(Inode file, long from, long to) throws IOException {
     byte[] zeros = new byte[buffer.length];
     for (long at = file.nextData(from); at < to; at = file.nextData(at + buffer.length)) {
-      Kernel.throwIfInterrupted();
+      Syscalls.throwIfInterrupted();
       int length = file.read(at, buffer, (int) Math.min(buffer.length, to - at));
       if (!Arrays.equals(buffer, 0, length, zeros, 0, length)) {
         return false;
@@ -141,7 +141,7 @@ final class ContentReceiver implements AutoCloseable {
     Attributes attributes = Attributes.read(in);
     boolean isLink = (attributes.mode() & FileStatus.S_IFMT) == FileStatus.S_IFLNK;
     if (isNew) {
-      beforeChange(INODE_BYTES);
+      checkCanChange(INODE_BYTES);
       if (isLink) {
         directory.createSymbolicLink(name, target);
       } else {
@@ -161,7 +161,7 @@ final class ContentReceiver implements AutoCloseable {
   void applyAttributes(Attributes attributes, Inode inode, FileStatus current)
       throws FileException {
     if (mayChange || !attributes.matches(inode, current)) {
-      beforeChange(0);
+      checkCanChange(0);
       attributes.applyTo(inode, current);
     }
   }

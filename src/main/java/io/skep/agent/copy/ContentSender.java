@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContentSender implements AutoCloseable {
   private final TreeSender.Pass pass;
-  private final Stamps stamps; // timestamps by which the next pass detects changes
+  private final ChangeStamps stamps; // timestamps by which the next pass detects changes
   private final ScratchFile chunkLists;
   private final DataOutputStream out;
   private final ChunkReader reader = new ChunkReader();
 
   /** The {@code chunkLists} file holds the chunk hashes of this pass and of all earlier ones. */
-  ContentSender(TreeSender.Pass pass, Stamps stamps, ScratchFile chunkLists, DataOutputStream out) {
+  ContentSender(
+      TreeSender.Pass pass, ChangeStamps stamps, ScratchFile chunkLists, DataOutputStream out) {
     this.pass = pass;
     this.stamps = stamps;
     this.chunkLists = chunkLists;
@@ -35,8 +36,8 @@ final class ContentSender implements AutoCloseable {
       throws IOException {
     long poolId = base == null ? 0 : base.poolId(); // the number of the receiver's spare hard link
     if (!status.isRegular()) {
-      Entry.Stamp stamp = stamps.beforeReading(inode, status);
-      Attributes attributes = Attributes.of(inode, status, pass.owners());
+      Entry.ChangeStamp stamp = stamps.beforeReading(inode, status);
+      Attributes attributes = Attributes.of(inode, status, pass.idMapping());
       Step.NODE.write(out, name); // a symbolic link or special file
       out.writeBoolean(base == null);
       Wire.writeText(out, linkTarget);
@@ -47,18 +48,18 @@ final class ContentSender implements AutoCloseable {
     try (Inode file = inode.open(false)) {
       Step.OPEN.write(out, name);
       out.writeBoolean(base == null);
-      Entry.Stamp stamp;
+      Entry.ChangeStamp stamp;
       long chunkListOffset;
       if (base != null && base.hasContentOf(status)) {
-        stamp = Entry.Stamp.of(status, true);
+        stamp = Entry.ChangeStamp.of(status, true);
         chunkListOffset = base.chunkListOffset();
         reportSkipped(status);
       } else {
         stamp = stamps.beforeReading(file, status);
-        chunkListOffset = chunkLists.end();
+        chunkListOffset = chunkLists.size();
         sendChunks(file, status, base);
       }
-      Attributes attributes = Attributes.of(file, status, pass.owners());
+      Attributes attributes = Attributes.of(file, status, pass.idMapping());
       if (pass.isFinal() && !file.status().isUnchangedSince(status)) {
         throw TreeDiff.changedInFinalPass();
       }
@@ -82,12 +83,12 @@ final class ContentSender implements AutoCloseable {
         chunk.write(out);
         out.write(reader.bytes(), 0, chunk.length);
       }
-      chunk.write(chunkLists.out());
+      chunk.write(chunkLists.appendStream());
       end = chunk.end();
       pass.progress().accept(chunk.length);
     }
     punch(remote, end, status.size());
-    FileChunk.writeEnd(chunkLists.out());
+    FileChunk.writeEnd(chunkLists.appendStream());
   }
 
   /** Tells the receiver to punch a hole in this range, if its copy has data there. */

@@ -1,6 +1,6 @@
 package io.skep.agent.copy;
 
-import io.skep.agent.copy.Kernel.Call;
+import io.skep.agent.copy.Syscalls.Call;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,23 +14,23 @@ final class Directory implements AutoCloseable {
   private static final long AT_REMOVEDIR = 0x200;
   private static final long O_RDWR = 2;
   private static final long O_CREAT_EXCL = 0xc0;
-  private static final long O_DIRECTORY = Kernel.IS_ARM64 ? 0x4000 : 0x10000;
-  private static final long O_NOFOLLOW = Kernel.IS_ARM64 ? 0x8000 : 0x20000;
+  private static final long O_DIRECTORY = Syscalls.IS_ARM64 ? 0x4000 : 0x10000;
+  private static final long O_NOFOLLOW = Syscalls.IS_ARM64 ? 0x8000 : 0x20000;
   private static final long O_PATH = 0x200000;
   private static final int MODE_0700 = 0x1c0;
   private static final int MODE_0600 = 0x180;
   private static final int GETDENTS_BUFFER_BYTES = 16 * 1024;
 
-  private final Kernel kernel;
+  private final Syscalls kernel;
   private final Inode self;
 
-  private Directory(Kernel kernel, long descriptor) {
+  private Directory(Syscalls kernel, long descriptor) {
     this.kernel = kernel;
     this.self = new Inode(kernel, descriptor, true); // true: not an O_PATH descriptor
   }
 
   /** Opens the root of a tree. The directories above it must be writable only by the root user. */
-  static Directory open(Kernel kernel, Path path) throws IOException {
+  static Directory open(Syscalls kernel, Path path) throws IOException {
     byte[] bytes = path.toString().getBytes(StandardCharsets.UTF_8);
     long name = kernel.cString(new String(bytes, StandardCharsets.ISO_8859_1));
     try {
@@ -53,22 +53,23 @@ final class Directory implements AutoCloseable {
   /** Opens a subdirectory; returns null if the name does not exist or is not a directory. */
   @Nullable Directory openSubdirectory(String name) throws FileException {
     long opened = open(name, O_DIRECTORY);
-    return opened == -Kernel.ENOENT || opened == -Kernel.ENOTDIR || opened == -Kernel.ELOOP
+    return opened == -Syscalls.ENOENT || opened == -Syscalls.ENOTDIR || opened == -Syscalls.ELOOP
         ? null
-        : new Directory(kernel, Kernel.checked(Call.OPENAT, opened));
+        : new Directory(kernel, Syscalls.checked(Call.OPENAT, opened));
   }
 
   /** Opens with O_PATH, which cannot block or trigger a device; null if the name does not exist. */
   @Nullable Inode openPath(String name) throws FileException {
     long descriptor = open(name, O_PATH);
-    return descriptor == -Kernel.ENOENT
+    return descriptor == -Syscalls.ENOENT
         ? null
-        : new Inode(kernel, Kernel.checked(Call.OPENAT, descriptor), false);
+        : new Inode(kernel, Syscalls.checked(Call.OPENAT, descriptor), false);
   }
 
   /** Creates and opens a regular file, which must not exist. */
   Inode createFile(String name) throws FileException {
-    return new Inode(kernel, Kernel.checked(Call.OPENAT, open(name, O_RDWR | O_CREAT_EXCL)), true);
+    return new Inode(
+        kernel, Syscalls.checked(Call.OPENAT, open(name, O_RDWR | O_CREAT_EXCL)), true);
   }
 
   private long open(String name, long flags) {
@@ -122,13 +123,18 @@ final class Directory implements AutoCloseable {
     while (names.isEmpty()) {
       long length =
           kernel.tryCall(
-              Call.GETDENTS, self.descriptor(), kernel.address(), GETDENTS_BUFFER_BYTES, 0, 0);
-      if (length == 0 || length == -Kernel.ENOENT) {
+              Call.GETDENTS,
+              self.descriptor(),
+              kernel.bufferAddress(),
+              GETDENTS_BUFFER_BYTES,
+              0,
+              0);
+      if (length == 0 || length == -Syscalls.ENOENT) {
         break;
       }
       String records =
           new String(
-              kernel.copyBuffer(Kernel.checked(Call.GETDENTS, length)),
+              kernel.copyBuffer(Syscalls.checked(Call.GETDENTS, length)),
               StandardCharsets.ISO_8859_1);
       // A struct linux_dirent64 has its length at offset 16, and its name at 19.
       for (int offset = 0; offset < length; offset += kernel.buffer().getShort(offset + 16)) {

@@ -24,7 +24,7 @@ record Entry(
     String linkTarget,
     long chunkListOffset,
     long poolId,
-    Stamp stamp) {
+    ChangeStamp stamp) {
   static final long HARD_LINK = -1;
 
   /** Smaller files are sent again after a rename, which costs little more than finding them. */
@@ -36,11 +36,11 @@ record Entry(
    * @param inode 0 if unknown
    * @param ctime 0 if a later change might leave the ctime unchanged
    */
-  record Stamp(long inode, long ctime, long mtime, long atime) {
-    static final Stamp NONE = new Stamp(0, 0, 0, 0);
+  record ChangeStamp(long inode, long ctime, long mtime, long atime) {
+    static final ChangeStamp NONE = new ChangeStamp(0, 0, 0, 0);
 
-    static Stamp of(FileStatus status, boolean isCtimeReliable) {
-      return new Stamp(
+    static ChangeStamp of(FileStatus status, boolean isCtimeReliable) {
+      return new ChangeStamp(
           status.inode(),
           isCtimeReliable ? nanos(status.changed()) : 0,
           nanos(status.modified()),
@@ -68,14 +68,14 @@ record Entry(
   boolean hasContentOf(FileStatus current) {
     return stamp.ctime() != 0
         && stamp.inode() == current.inode()
-        && stamp.ctime() == Stamp.nanos(current.changed())
-        && stamp.mtime() == Stamp.nanos(current.modified())
+        && stamp.ctime() == ChangeStamp.nanos(current.changed())
+        && stamp.mtime() == ChangeStamp.nanos(current.modified())
         && type == current.type()
         && size == sizeOf(current);
   }
 
   boolean isUpToDate(FileStatus current) {
-    return hasContentOf(current) && stamp.atime() == Stamp.nanos(current.accessed());
+    return hasContentOf(current) && stamp.atime() == ChangeStamp.nanos(current.accessed());
   }
 
   void write(DataOutputStream out) throws IOException {
@@ -108,6 +108,6 @@ record Entry(
             Wire.readText(in),
             in.readLong(),
             in.readLong(),
-            new Stamp(in.readLong(), in.readLong(), in.readLong(), in.readLong()));
+            new ChangeStamp(in.readLong(), in.readLong(), in.readLong(), in.readLong()));
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * split further at holes. Holes have no chunks, so they cost nothing however large they are.
  */
 final class FileChunk {
-  static final int MAX_BYTES = Kernel.BUFFER_BYTES;
+  static final int MAX_BYTES = Syscalls.BUFFER_BYTES;
 
   final long offset;
   final int length;

@@ -47,19 +47,23 @@ final class FileSender {
    * @param old the receiver's current entry under this name, which is not a directory
    */
   @Nullable Entry send(
-      Directory parent, String name, FileStatus status, @Nullable Entry old, ReceiverCursor cursor)
+      Directory parent,
+      String name,
+      FileStatus status,
+      @Nullable Entry old,
+      ReceiverCursor receiver)
       throws IOException {
     boolean isPooled = Entry.belongsInPool(status);
     Entry firstLink = isPooled ? newIndex.findPooled(status.inode()) : null;
     if (firstLink != null) {
-      relink(name, old, firstLink, cursor);
+      relink(name, old, firstLink, receiver);
       return new Entry(
-          name, status.type(), 0, "", Entry.HARD_LINK, firstLink.poolId(), Entry.Stamp.NONE);
+          name, status.type(), 0, "", Entry.HARD_LINK, firstLink.poolId(), Entry.ChangeStamp.NONE);
     }
     Entry base = chooseBase(status, old);
     Entry sent;
     if (base != null && base.isUpToDate(status)) {
-      relink(name, old, base, cursor);
+      relink(name, old, base, receiver);
       content.reportSkipped(status);
       sent = base;
     } else {
@@ -77,8 +81,8 @@ final class FileSender {
             && (base.size() != current.device() || !base.linkTarget().equals(linkTarget))) {
           base = null;
         }
-        relink(name, old, base, cursor);
-        cursor.enterDirectory();
+        relink(name, old, base, receiver);
+        receiver.enterDirectory();
         sent = content.send(name, inode, current, linkTarget, base);
       }
     }
@@ -87,7 +91,7 @@ final class FileSender {
       claimedPoolIds.put(poolId, 1);
     } else if (isPooled) {
       poolId = ++maxPoolId;
-      cursor.enterDirectory();
+      receiver.enterDirectory();
       Step.POOL.write(out, name);
       out.writeLong(poolId);
     }
@@ -120,12 +124,13 @@ final class FileSender {
   }
 
   /** Makes the receiver link the name to the base, or remove the name if there is no base. */
-  private void relink(String name, @Nullable Entry old, @Nullable Entry base, ReceiverCursor cursor)
+  private void relink(
+      String name, @Nullable Entry old, @Nullable Entry base, ReceiverCursor receiver)
       throws IOException {
     if (old != null && base != null && old.poolId() == base.poolId()) {
       return;
     }
-    cursor.enterDirectory();
+    receiver.enterDirectory();
     if (old != null) {
       Step.REMOVE.write(out, name);
     }

@@ -53,7 +53,7 @@ record FileStatus(
   }
 
   private static Instant time(ByteBuffer statx, int offset) {
-    return Wire.time(statx.getLong(offset), statx.getInt(offset + Long.BYTES));
+    return Wire.clampedTime(statx.getLong(offset), statx.getInt(offset + Long.BYTES));
   }
 
   private static long device(ByteBuffer statx, int offset) {

@@ -26,7 +26,9 @@ public record FreeSpace(long bytes, long files) {
 
   static ByteBuffer statfs(Inode inode) throws FileException {
     // The last argument is unused; address() is that of buffer(), which receives the struct.
-    inode.kernel().call(Kernel.Call.FSTATFS, inode.descriptor(), inode.kernel().address(), 0);
+    inode
+        .kernel()
+        .call(Syscalls.Call.FSTATFS, inode.descriptor(), inode.kernel().bufferAddress(), 0);
     return inode.kernel().buffer();
   }
 }

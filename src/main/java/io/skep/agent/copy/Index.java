@@ -27,14 +27,14 @@ final class Index implements Closeable {
 
   void add(Entry entry) throws IOException {
     if (entry.poolId() != 0 && entry.stamp().inode() != 0) {
-      offsetByInode.put(entry.stamp().inode(), entries.end() + 1);
+      offsetByInode.put(entry.stamp().inode(), entries.size() + 1);
     }
     maxPoolId = Math.max(maxPoolId, entry.poolId());
-    entry.write(entries.out());
+    entry.write(entries.appendStream());
   }
 
   void endDirectory() throws IOException {
-    Entry.writeEnd(entries.out());
+    Entry.writeEnd(entries.appendStream());
   }
 
   /** Returns the entry of the pooled file that was copied from this inode, or null. */

@@ -1,6 +1,6 @@
 package io.skep.agent.copy;
 
-import io.skep.agent.copy.Kernel.Call;
+import io.skep.agent.copy.Syscalls.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOpen false for an O_PATH descriptor. Most calls then go through {@code /proc/self/fd},
  *     which leads to the inode itself, even if that is a symbolic link.
  */
-record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoCloseable {
+record Inode(Syscalls kernel, long descriptor, boolean isOpen) implements AutoCloseable {
   static final long O_NOATIME_CLOEXEC = 0x40000 | 0x80000;
 
   private static final long AT_FDCWD = -100;
@@ -28,7 +28,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
   private static final long POSIX_FADV_DONTNEED = 4;
 
   /** Calls statx on a name in a directory, or on the descriptor for ""; null on ENOENT. */
-  static @Nullable FileStatus status(Kernel kernel, long descriptor, String name)
+  static @Nullable FileStatus status(Syscalls kernel, long descriptor, String name)
       throws FileException {
     long flags = AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW_NO_AUTOMOUNT;
     long result =
@@ -38,11 +38,11 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
             kernel.cString(name),
             flags,
             STATX_BASIC_STATS,
-            kernel.address());
-    if (result == -Kernel.ENOENT) {
+            kernel.bufferAddress());
+    if (result == -Syscalls.ENOENT) {
       return null;
     }
-    Kernel.checked(Call.STATX, result);
+    Syscalls.checked(Call.STATX, result);
     return FileStatus.of(kernel.buffer());
   }
 
@@ -66,29 +66,40 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   String readLink() throws FileException {
     long length =
-        kernel.call(Call.READLINKAT, descriptor, kernel.cString(""), kernel.address(), 4096, 0);
+        kernel.call(
+            Call.READLINKAT, descriptor, kernel.cString(""), kernel.bufferAddress(), 4096, 0);
     return new String(kernel.copyBuffer(length), StandardCharsets.ISO_8859_1);
   }
 
-  /** Reads up to {@link Kernel#BUFFER_BYTES} bytes; the count is short only at EOF. */
+  /** Reads up to {@link Syscalls#BUFFER_BYTES} bytes; the count is short only at EOF. */
   int read(long offset, byte[] into, int length) throws FileException {
     int done = 0;
     for (long count = 1; done < length && count > 0; done += (int) count) {
       count =
           kernel.call(
-              Call.PREAD, descriptor, kernel.address() + done, length - done, offset + done, 0);
+              Call.PREAD,
+              descriptor,
+              kernel.bufferAddress() + done,
+              length - done,
+              offset + done,
+              0);
     }
     kernel.buffer().get(0, into, 0, done);
     return done;
   }
 
-  /** Writes at most {@link Kernel#BUFFER_BYTES} bytes. */
+  /** Writes at most {@link Syscalls#BUFFER_BYTES} bytes. */
   void write(long offset, byte[] bytes, int length) throws FileException {
     kernel.buffer().put(0, bytes, 0, length);
     for (long done = 0; done < length; ) {
       done +=
           kernel.call(
-              Call.PWRITE, descriptor, kernel.address() + done, length - done, offset + done, 0);
+              Call.PWRITE,
+              descriptor,
+              kernel.bufferAddress() + done,
+              length - done,
+              offset + done,
+              0);
     }
   }
 
@@ -104,7 +115,7 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
 
   private long seek(long from, long whence) throws FileException {
     long found = kernel.tryCall(Call.LSEEK, descriptor, from, whence, 0, 0);
-    return found == -Kernel.ENXIO ? Long.MAX_VALUE : Kernel.checked(Call.LSEEK, found);
+    return found == -Syscalls.ENXIO ? Long.MAX_VALUE : Syscalls.checked(Call.LSEEK, found);
   }
 
   void punchHole(long offset, long length) throws FileException {
@@ -153,49 +164,53 @@ record Inode(Kernel kernel, long descriptor, boolean isOpen) implements AutoClos
         .putLong(16, modified.getEpochSecond())
         .putLong(24, modified.getNano());
     kernel.call(
-        Call.UTIMENSAT, isOpen ? descriptor : AT_FDCWD, isOpen ? 0 : procPath(), kernel.address());
+        Call.UTIMENSAT,
+        isOpen ? descriptor : AT_FDCWD,
+        isOpen ? 0 : procPath(),
+        kernel.bufferAddress());
   }
 
-  List<String> attributeNames() throws FileException {
+  List<String> xattrNames() throws FileException {
     Call call = isOpen ? Call.FLISTXATTR : Call.LISTXATTR;
     // Get the size first, or the kernel would allocate a full-size buffer for every file.
     long needed = kernel.tryCall(call, descriptorOrPath(), 0, 0, 0, 0);
-    if (needed == 0 || needed == -Kernel.EOPNOTSUPP) {
+    if (needed == 0 || needed == -Syscalls.EOPNOTSUPP) {
       return List.of();
     }
     byte[] names =
         kernel.copyBuffer(
-            kernel.call(call, descriptorOrPath(), kernel.address(), Kernel.BUFFER_BYTES));
+            kernel.call(call, descriptorOrPath(), kernel.bufferAddress(), Syscalls.BUFFER_BYTES));
     return List.of(new String(names, StandardCharsets.ISO_8859_1).split("\0", -1)).stream()
         .filter(name -> !name.isEmpty())
         .toList();
   }
 
-  byte @Nullable [] attribute(String name) throws FileException {
+  byte @Nullable [] xattrOrNull(String name) throws FileException {
     Call call = isOpen ? Call.FGETXATTR : Call.GETXATTR;
     long length =
         kernel.tryCall(
             call,
             descriptorOrPath(),
             kernel.cString(name),
-            kernel.address(),
-            Kernel.BUFFER_BYTES,
+            kernel.bufferAddress(),
+            Syscalls.BUFFER_BYTES,
             0);
-    return length == -Kernel.ENODATA ? null : kernel.copyBuffer(Kernel.checked(call, length));
+    return length == -Syscalls.ENODATA ? null : kernel.copyBuffer(Syscalls.checked(call, length));
   }
 
-  void setAttribute(String name, byte[] value) throws FileException {
+  void setXattr(String name, byte[] value) throws FileException {
     kernel.buffer().put(0, value);
     Call call = isOpen ? Call.FSETXATTR : Call.SETXATTR;
-    kernel.call(call, descriptorOrPath(), kernel.cString(name), kernel.address(), value.length, 0);
+    kernel.call(
+        call, descriptorOrPath(), kernel.cString(name), kernel.bufferAddress(), value.length, 0);
   }
 
   /** Removes an extended attribute, if it exists. */
-  void removeAttribute(String name) throws FileException {
+  void removeXattr(String name) throws FileException {
     Call call = isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR;
     long result = kernel.tryCall(call, descriptorOrPath(), kernel.cString(name), 0, 0, 0);
-    if (result != -Kernel.ENODATA) {
-      Kernel.checked(call, result);
+    if (result != -Syscalls.ENODATA) {
+      Syscalls.checked(call, result);
     }
   }
 

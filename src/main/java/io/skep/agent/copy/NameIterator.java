@@ -64,7 +64,7 @@ interface NameIterator extends Closeable {
       for (List<String> batch = directory.nextNames();
           !batch.isEmpty();
           batch = directory.nextNames()) {
-        Kernel.throwIfInterrupted();
+        Syscalls.throwIfInterrupted();
         names.addAll(batch);
         if (names.size() > MAX_IN_MEMORY) {
           spill(scratchDir);
@@ -79,12 +79,12 @@ interface NameIterator extends Closeable {
     private void spill(Path scratchDir) throws IOException {
       ScratchFile spillFile = file == null ? new ScratchFile(scratchDir) : file;
       file = spillFile;
-      long start = spillFile.end();
+      long start = spillFile.size();
       names.sort(null);
       for (String name : names) {
-        Wire.writeText(spillFile.out(), name);
+        Wire.writeText(spillFile.appendStream(), name);
       }
-      Wire.writeText(spillFile.out(), "");
+      Wire.writeText(spillFile.appendStream(), "");
       names.clear();
       advance(spillFile.readFrom(start, 4096));
     }

@@ -38,11 +38,11 @@ final class ScratchFile implements Closeable {
             DELETE_ON_CLOSE);
   }
 
-  DataOutputStream out() {
+  DataOutputStream appendStream() {
     return out;
   }
 
-  long end() {
+  long size() {
     return written + buffered;
   }
 
@@ -65,7 +65,7 @@ final class ScratchFile implements Closeable {
         var _ = file.write(bytes, position + bytes.position());
       }
     } catch (IOException e) {
-      Kernel.throwIfInterrupted();
+      Syscalls.throwIfInterrupted();
       throw new IOException(
           "cannot keep the list of files in " + directory + ": " + e.getMessage(), e);
     }

@@ -28,7 +28,7 @@ final class TreeDiff implements TreeWalk.Visitor {
   }
 
   private final TreeSender.Pass pass;
-  private final Stamps stamps;
+  private final ChangeStamps stamps;
   private final Index.Cursor previousIndex;
   private final Index newIndex;
   private final FileSender files;
@@ -40,7 +40,7 @@ final class TreeDiff implements TreeWalk.Visitor {
 
   TreeDiff(
       TreeSender.Pass pass,
-      Stamps stamps,
+      ChangeStamps stamps,
       Index.Cursor previousIndex,
       Index newIndex,
       FileSender files,
@@ -65,7 +65,7 @@ final class TreeDiff implements TreeWalk.Visitor {
       addToChecksum(name, status);
     }
     levels.add(new Level(name, status, old == null));
-    Entry.Stamp stamp = stamps.beforeReading(directory.inode(), status);
+    Entry.ChangeStamp stamp = stamps.beforeReading(directory.inode(), status);
     newIndex.add(new Entry(name, FileStatus.S_IFDIR, 0, "", 0, 0, stamp));
     if (pass.isFinal() || old == null || !old.isUpToDate(status)) {
       enterOnReceiver();
@@ -108,7 +108,7 @@ final class TreeDiff implements TreeWalk.Visitor {
       throw changedInFinalPass();
     }
     if (receiverDepth == levels.size()) {
-      Attributes attributes = Attributes.of(directory.inode(), level.status, pass.owners());
+      Attributes attributes = Attributes.of(directory.inode(), level.status, pass.idMapping());
       Step.LEAVE.write(out);
       attributes.write(out);
       out.writeLong(level.checksum);
@@ -119,7 +119,7 @@ final class TreeDiff implements TreeWalk.Visitor {
   }
 
   private void addToChecksum(String name, FileStatus status) throws FileException {
-    levels.getLast().checksum += Checksum.of(name, status, pass.owners(), pass.isFinal());
+    levels.getLast().checksum += Checksum.of(name, status, pass.idMapping(), pass.isFinal());
   }
 
   /**

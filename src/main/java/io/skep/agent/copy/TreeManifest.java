@@ -45,12 +45,12 @@ final class TreeManifest implements TreeWalk.Visitor {
         continue;
       }
       long position =
-          entry.chunkListOffset() == Entry.HARD_LINK ? Entry.HARD_LINK : chunkLists.end();
+          entry.chunkListOffset() == Entry.HARD_LINK ? Entry.HARD_LINK : chunkLists.size();
       if (entry.type() == FileStatus.S_IFREG && position != Entry.HARD_LINK) {
         for (FileChunk chunk = FileChunk.read(in); chunk != null; chunk = FileChunk.read(in)) {
-          chunk.write(chunkLists.out());
+          chunk.write(chunkLists.appendStream());
         }
-        FileChunk.writeEnd(chunkLists.out());
+        FileChunk.writeEnd(chunkLists.appendStream());
       }
       index.add(
           new Entry(
@@ -60,7 +60,7 @@ final class TreeManifest implements TreeWalk.Visitor {
               entry.linkTarget(),
               position,
               entry.poolId(),
-              Entry.Stamp.NONE));
+              Entry.ChangeStamp.NONE));
       depth += entry.isDirectory() ? 1 : 0;
     } while (depth > 0);
   }
@@ -120,7 +120,7 @@ final class TreeManifest implements TreeWalk.Visitor {
             linkTarget,
             chunkListOffset,
             poolId,
-            Entry.Stamp.NONE)
+            Entry.ChangeStamp.NONE)
         .write(out);
   }
 }

@@ -51,7 +51,7 @@ public final class TreeReceiver {
     previousPassId = 0;
     Files.createDirectories(root);
     Files.createDirectories(pool);
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory tree = Directory.open(kernel, root);
         Directory poolDirectory = Directory.open(kernel, pool)) {
       out.writeBoolean(knowsPreviousPass);
@@ -60,7 +60,7 @@ public final class TreeReceiver {
       }
       out.flush();
       try (ContentReceiver content = new ContentReceiver(in, tree.inode(), mayChange)) {
-        new StepExecutor(in, poolDirectory, content, isFinalPass).run(tree);
+        new CopyStepExecutor(in, poolDirectory, content, isFinalPass).run(tree);
       }
       TreeWalk.unsorted(poolDirectory, TreeReceiver::removeIfUnused);
       tree.inode().syncFileSystem();

@@ -25,7 +25,7 @@ public final class TreeSender implements Closeable {
    *     error
    * @param progress receives the size on disk of each part of the tree that has been processed
    */
-  public record Pass(Path root, boolean isFinal, IdMapping owners, LongConsumer progress) {}
+  public record Pass(Path root, boolean isFinal, IdMapping idMapping, LongConsumer progress) {}
 
   private final Path scratchDir;
   private final InstantSource clock;
@@ -52,13 +52,13 @@ public final class TreeSender implements Closeable {
     long previousId = previousPassId;
     long passId = ThreadLocalRandom.current().nextLong() | 1;
     previousPassId = 0;
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory root = Directory.open(kernel, pass.root())) {
       out.writeLong(previousId);
       out.writeLong(passId);
       out.writeBoolean(pass.isFinal());
       out.flush();
-      Stamps stamps = new Stamps(root.inode(), clock, pass.isFinal());
+      ChangeStamps stamps = new ChangeStamps(root.inode(), clock, pass.isFinal());
       if (previousId == 0 && !pass.isFinal()) {
         root.inode().syncFileSystem(); // Much faster than writing back each new file separately.
       }

@@ -56,7 +56,7 @@ final class TreeWalk {
       fileSystem = root.inode().status().fileSystem();
       descend(root, "");
       while (!levels.isEmpty()) {
-        Kernel.throwIfInterrupted();
+        Syscalls.throwIfInterrupted();
         step(levels.getLast());
       }
     } catch (FileException e) {

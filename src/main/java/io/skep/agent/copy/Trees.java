@@ -42,7 +42,7 @@ public final class Trees {
             files++;
           }
         };
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory directory = Directory.open(kernel, root)) {
       TreeWalk.unsorted(directory, counter);
     }
@@ -50,7 +50,7 @@ public final class Trees {
   }
 
   public static boolean isEmpty(Path root) throws IOException {
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory directory = Directory.open(kernel, root)) {
       return directory.nextNames().isEmpty();
     }
@@ -58,7 +58,7 @@ public final class Trees {
 
   /** Whether a directory is on the same mount as an ancestor, so that renames between them work. */
   public static boolean isOnMountOf(Path directory, Path ancestor) throws IOException {
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory inner = Directory.open(kernel, directory);
         Directory outer = Directory.open(kernel, ancestor)) {
       FileStatus status = inner.inode().status();
@@ -68,7 +68,7 @@ public final class Trees {
 
   /** Returns the space that a volume copy may use on the directory's file system. */
   public static FreeSpace freeSpace(Path directory) throws IOException {
-    try (Kernel kernel = new Kernel();
+    try (Syscalls kernel = new Syscalls();
         Directory opened = Directory.open(kernel, directory)) {
       return FreeSpace.of(opened.inode());
     }
@@ -77,7 +77,7 @@ public final class Trees {
   /** Deletes a directory recursively, if it exists. */
   public static void delete(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-      try (Kernel kernel = new Kernel();
+      try (Syscalls kernel = new Syscalls();
           Directory directory = Directory.open(kernel, root)) {
         deleteContents(directory);
       }

@@ -120,11 +120,11 @@ final class Wire {
   }
 
   static Instant readTime(DataInputStream in) throws IOException {
-    return time(in.readLong(), in.readInt());
+    return clampedTime(in.readLong(), in.readInt());
   }
 
   /** Clamps the values, because some file systems store years outside of Java's range. */
-  static Instant time(long seconds, int nanos) {
+  static Instant clampedTime(long seconds, int nanos) {
     return Instant.ofEpochSecond(
         Math.clamp(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
         Math.clamp(nanos, 0, 999_999_999));

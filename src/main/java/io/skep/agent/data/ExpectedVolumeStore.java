@@ -39,7 +39,7 @@ public final class ExpectedVolumeStore {
     return files;
   }
 
-  public VolumeGate gate() {
+  public VolumeGate volumeGate() {
     return gate;
   }
 

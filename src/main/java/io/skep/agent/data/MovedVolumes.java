@@ -43,7 +43,7 @@ public final class MovedVolumes {
   }
 
   /** Drops the empty volumes that moves left behind, so that no deployment chooses them. */
-  public Inventory withoutMoved(Inventory inventory) {
+  public Inventory withoutMovedAway(Inventory inventory) {
     List<Inventory.Volume> remaining = new ArrayList<>(inventory.volumes());
     if (!remaining.isEmpty()) {
       try {
@@ -74,11 +74,11 @@ public final class MovedVolumes {
         inventory.files());
   }
 
-  public synchronized void recordMove(Path volumesDir, String volume, String host)
+  public synchronized void recordMove(Path volumesDir, String volume, String toHost)
       throws IOException {
     Map<String, String> destinations = read(volumesDir);
     destinations.remove(volume);
-    destinations.put(volume, host);
+    destinations.put(volume, toHost);
     if (destinations.size() > MAX_ENTRIES) {
       destinations.remove(destinations.keySet().iterator().next());
     }

@@ -16,7 +16,7 @@ public interface VolumeDisk {
    * cannot be read. The flag says that the volume was seen with files while no container used it,
    * so that finding it empty later means data loss.
    */
-  FoundVolume mark(String name, boolean sealed) throws IOException;
+  FoundVolume mark(String name, boolean filledWhileIdle) throws IOException;
 
   /** Returns the host that the volume was moved to; empty if none, or if it was used here since. */
   Optional<String> movedTo(String name) throws IOException;

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeFiles implements VolumeDisk {
   private static final String DISK_ID_FILE = "skep-disk-id";
 
-  public static final String MARK_FILE = "skep-volume.json";
+  public static final String MARKER_FILE = "skep-volume.json";
 
   private static final String DATA_DIR = "_data";
   private static final Duration DIRECTORY_CACHE_TTL = Duration.ofMinutes(1);
@@ -48,7 +48,7 @@ public final class VolumeFiles implements VolumeDisk {
   private static final int MAX_SEARCHED_ENTRIES = 200;
 
   /**
-   * The content of {@link #MARK_FILE}.
+   * The content of {@link #MARKER_FILE}.
    *
    * @param inode the inode of the volume's data directory
    * @param sealed whether the volume was seen with files while idle, and no task has run since
@@ -217,7 +217,7 @@ public final class VolumeFiles implements VolumeDisk {
             .orElse(defaultDataDirectory(volumesDir, name));
     String id = found.validId().isEmpty() ? diskId + "-" + randomId() : found.id();
     AtomicFile.replace(
-        volumesDir.resolve(name).resolve(MARK_FILE),
+        volumesDir.resolve(name).resolve(MARKER_FILE),
         StoredJson.MAPPER.writeValueAsBytes(new Mark(id, inode(data), sealed)),
         AtomicFile.PRIVATE);
     return new FoundVolume(true, found.files(), id, true, sealed, diskId);
@@ -233,7 +233,7 @@ public final class VolumeFiles implements VolumeDisk {
 
   /** Reads a volume's mark. A corrupt one counts as absent, so that the files remain usable. */
   private static Optional<Mark> readMark(Path volume) throws IOException {
-    String text = readOrEmpty(volume.resolve(MARK_FILE));
+    String text = readOrEmpty(volume.resolve(MARKER_FILE));
     try {
       return text.isEmpty()
           ? Optional.empty()

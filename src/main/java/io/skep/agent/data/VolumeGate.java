@@ -58,11 +58,15 @@ public final class VolumeGate {
   /**
    * A volume has lost its files.
    *
-   * @param recorded whether the leader already knows of the loss
+   * @param isKnownToLeader whether the leader already knows of the loss
    * @param restoringContainer the container that is restoring the files; empty if there is none
    */
   public record LostVolume(
-      String volume, CopyState state, String movedTo, boolean recorded, String restoringContainer)
+      String volume,
+      CopyState state,
+      String movedTo,
+      boolean isKnownToLeader,
+      String restoringContainer)
       implements Obstacle {
     public String message() {
       return "volume %s %s"
@@ -108,7 +112,7 @@ public final class VolumeGate {
               volume, disk.inspect(volume.name()), users.getOrDefault(volume.name(), List.of()));
       // A moved volume blocks even a possible restore job, as its data is on another host.
       boolean wasMoved =
-          lost.filter(it -> it.state() == CopyState.MOVED && !it.recorded()).isPresent()
+          lost.filter(it -> it.state() == CopyState.MOVED && !it.isKnownToLeader()).isPresent()
               && !request.container().allowsSharing();
       if (wasMoved || (lost.isPresent() && isBlockedByLoss(request, volume))) {
         return lost;
@@ -128,11 +132,11 @@ public final class VolumeGate {
             || volume.services().stream()
                 .anyMatch(
                     service ->
-                        service.name().equals(container.owner())
+                        service.name().equals(container.ownerServiceName())
                             || container.isComposeVersionOf(service.name())
                             || withImageDefaults(container)
                                 .program()
-                                .sameAs(engine.volumes().withDefaults(service.program()))));
+                                .sameAs(engine.volumes().withImageDefaults(service.program()))));
   }
 
   /**
@@ -161,7 +165,7 @@ public final class VolumeGate {
     } finally {
       admissionLock.unlock();
     }
-    if (obstacle.isEmpty() && !request.container().service().isEmpty()) {
+    if (obstacle.isEmpty() && !request.container().serviceName().isEmpty()) {
       markForTask(request);
     }
     return obstacle;
@@ -242,11 +246,11 @@ public final class VolumeGate {
     if (lost.isEmpty() && found.exists() && !volume.claimed()) {
       boolean idle =
           users.isEmpty() && starting.stream().noneMatch(each -> each.writes(volume.name()));
-      boolean sealed =
+      boolean filledWhileIdle =
           volume.keepsFiles()
               && found.files() == CopyState.FILLED
               && (idle || (found.filledWhileIdle() && !hasTask(users)));
-      found = mark(volume.name(), sealed).orElse(found);
+      found = mark(volume.name(), filledWhileIdle).orElse(found);
     }
     List<VolumeWriter> writers =
         users.stream().filter(User::writable).count() < 2 ? List.of() : writers(users);
@@ -290,7 +294,7 @@ public final class VolumeGate {
     return writers(users).stream()
         .filter(
             writer ->
-                volume.services().stream().noneMatch(it -> it.name().equals(writer.service())))
+                volume.services().stream().noneMatch(it -> it.name().equals(writer.serviceName())))
         .findFirst()
         .map(
             restoringContainer ->
@@ -303,9 +307,9 @@ public final class VolumeGate {
   }
 
   /** Marks a volume. Failures, such as a full disk, are only logged so that tasks still start. */
-  private Optional<FoundVolume> mark(String name, boolean sealed) {
+  private Optional<FoundVolume> mark(String name, boolean filledWhileIdle) {
     try {
-      return Optional.of(disk.mark(name, sealed));
+      return Optional.of(disk.mark(name, filledWhileIdle));
     } catch (IOException e) {
       LOG.debug("cannot store the ID of volume {}: {}", name, e.toString());
       return Optional.empty();
@@ -340,6 +344,6 @@ public final class VolumeGate {
 
   private VolumeWriter withImageDefaults(VolumeWriter writer) {
     return new VolumeWriter(
-        writer.container(), writer.labels(), engine.volumes().withDefaults(writer.program()));
+        writer.container(), writer.labels(), engine.volumes().withImageDefaults(writer.program()));
   }
 }

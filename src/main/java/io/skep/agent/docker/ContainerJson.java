@@ -3,7 +3,7 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.model.spec.container.Healthcheck;
@@ -39,7 +39,7 @@ final class ContainerJson {
     json.addContainerSettings(request.spec());
     json.body.set("HostConfig", HostConfigJson.of(request));
     OptionsJson.addTo(json.body, request);
-    if (request.labels().containsKey(OneOff.LABEL)) {
+    if (request.labels().containsKey(OneOffNames.LABEL)) {
       json.addOneOffSettings();
     }
     return json.body;
@@ -51,7 +51,7 @@ final class ContainerJson {
    */
   private void addOneOffSettings() {
     body.put("StdinOnce", request.spec().openStdin());
-    String size = request.labels().getOrDefault(OneOff.CONSOLE_LABEL, "");
+    String size = request.labels().getOrDefault(OneOffNames.CONSOLE_LABEL, "");
     if (size.matches("\\d{1,5}x\\d{1,5}")) {
       ArrayNode console = body.withArray("/HostConfig/ConsoleSize");
       Stream.of(size.split("x")).map(Integer::valueOf).forEach(console::add);

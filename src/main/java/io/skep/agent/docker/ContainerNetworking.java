@@ -7,7 +7,7 @@ import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.EngineOverlay;
 import io.skep.agent.engine.NodeResolver;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.LocalNetwork;
 import io.skep.model.spec.NetworkAttachment;
@@ -76,24 +76,24 @@ final class ContainerNetworking {
           new Attachment(each.name(), DEFAULT_MODE, endpoint(each.aliases(), each.driverOpts())));
     }
     if (overlays.isEmpty()) {
-      if (request.mesh()) {
+      if (request.usesRoutingMesh()) {
         attachments.add(meshAttachment());
       }
     } else {
-      NodeResolver.addTo(body, overlays, request.mesh() || !attachments.isEmpty());
+      NodeResolver.addTo(body, overlays, request.usesRoutingMesh() || !attachments.isEmpty());
       for (int i = 0; i < overlays.size(); i++) {
         EngineOverlay overlay = overlays.get(i);
         ObjectNode endpoint = OverlayJson.endpoint(request.overlays().get(i));
         attachments.add(new Attachment(overlay.name(), DEFAULT_MODE, endpoint));
         routes.add(DefaultRoute.of(overlay));
       }
-      if (request.mesh() || DefaultRoute.gatewayPriority(routes).isPresent()) {
+      if (request.usesRoutingMesh() || DefaultRoute.gatewayPriority(routes).isPresent()) {
         ObjectNode endpoint =
             gateways.endpointOfTask(
                 request.name(),
                 body.path("Hostname").asText(""),
                 "eth" + attachments.size(),
-                request.mesh() ? 1 : 0); // the endpoint's GwPriority
+                request.usesRoutingMesh() ? 1 : 0); // the endpoint's GwPriority
         attachments.add(
             new Attachment(gateways.ensureNetworkFor(request.name()), DEFAULT_MODE, endpoint));
       }
@@ -103,12 +103,12 @@ final class ContainerNetworking {
   }
 
   private Attachment meshAttachment() {
-    managedNetworks.ensureMesh();
+    managedNetworks.ensureMeshNetwork();
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     if (networks.isDocker28OrLater()) {
       endpoint.put("GwPriority", 1);
     }
-    return new Attachment(OverlayJson.MESH_NAME, DEFAULT_MODE, endpoint);
+    return new Attachment(OverlayJson.MESH_NETWORK, DEFAULT_MODE, endpoint);
   }
 
   private JsonNode find(String target) {
@@ -125,7 +125,7 @@ final class ContainerNetworking {
 
   /** Builds an endpoint. A {@code skep run} task does not get its service's aliases or address. */
   private static ObjectNode endpoint(LocalNetwork network, ContainerRequest request) {
-    boolean oneOff = request.labels().containsKey(OneOff.LABEL);
+    boolean oneOff = request.labels().containsKey(OneOffNames.LABEL);
     ObjectNode endpoint = endpoint(oneOff ? null : network.aliases(), null);
     if (!oneOff && !network.address().isEmpty()) {
       endpoint.putObject("IPAMConfig").put("IPv4Address", network.address());

@@ -31,7 +31,7 @@ final class ContainerReader {
         json.path("Id").asText(),
         json.path("Name").asText().replaceFirst("^/", ""),
         config.path("Image").asText(),
-        TaskLabels.current(json.path("Name"), config.path("Labels")),
+        TaskLabels.withCurrentTask(json.path("Name"), config.path("Labels")),
         phase(state.path("Status").asText()),
         Optional.of(state.path("StartedAt").asText(ZERO_TIME))
             .filter(time -> !time.equals(ZERO_TIME))
@@ -111,7 +111,8 @@ final class ContainerReader {
 
   /** Returns a listed container's labels; if a later task has reused it, with that task's ID. */
   static Map<String, String> labels(JsonNode listed) {
-    return TaskLabels.current(TextNode.valueOf(parseListed(listed).name()), listed.path("Labels"));
+    return TaskLabels.withCurrentTask(
+        TextNode.valueOf(parseListed(listed).name()), listed.path("Labels"));
   }
 
   private static List<PortConfig> ports(JsonNode byTarget) {

@@ -22,7 +22,7 @@ record DefaultRoute(Kind kind, int priority) {
   }
 
   static DefaultRoute of(EngineOverlay overlay) {
-    Kind externalKind = overlay.onHost() ? Kind.OWN_GATEWAY : Kind.GATEWAY_NETWORK;
+    Kind externalKind = overlay.gatewayOnHost() ? Kind.OWN_GATEWAY : Kind.GATEWAY_NETWORK;
     return new DefaultRoute(overlay.network().internal() ? Kind.NONE : externalKind, 0);
   }
 
@@ -45,7 +45,7 @@ record DefaultRoute(Kind kind, int priority) {
    * Lowers a {@link #gatewayPriority} if that changes no route. The engine's DNS server tries
    * networks in order of priority, and should try the gateway network last.
    */
-  static int lowerIfHarmless(int priority, List<DefaultRoute> routes) {
+  static int lowerIfSameRoute(int priority, List<DefaultRoute> routes) {
     return priority == 0 && maxPriority(routes, Kind.OWN_GATEWAY).isEmpty() ? -1 : priority;
   }
 

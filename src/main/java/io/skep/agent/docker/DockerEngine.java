@@ -66,7 +66,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final ContainerNetworking networking;
   private final GatewayEndpoints gateways;
   private final NetworkedContainers networkedContainers;
-  private final EndingDetector endingDetector;
+  private final ExitCauseDetector exitCauseDetector;
   private final UsageReader usage;
   private final DockerExchange exchange; // exports and imports images
   private final HostRoutes routes = new HostRoutes();
@@ -87,7 +87,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
     volumes = new DockerVolumes(api, address);
     usage = new UsageReader(api, local);
     exchange = new DockerExchange(new EngineImageRoutes(api), local);
-    endingDetector = new EndingDetector(api);
+    exitCauseDetector = new ExitCauseDetector(api);
     EngineNetworks engineNetworks = new EngineNetworks(api);
     managedNetworks =
         new ManagedNetworks(
@@ -219,7 +219,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public String runnableImage(String image) {
-    return exchange.runnable(image);
+    return exchange.runnableName(image);
   }
 
   @Override
@@ -233,7 +233,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   public String create(ContainerRequest request) {
     api.requireListening();
     boolean needsNoSwarmNetwork =
-        request.nodeNetworks().isEmpty() && request.overlays().isEmpty() && !request.mesh();
+        request.nodeNetworks().isEmpty()
+            && request.overlays().isEmpty()
+            && !request.usesRoutingMesh();
     return needsNoSwarmNetwork
         ? createWithNetworks(request)
         : managedNetworks.withLock(() -> createWithNetworks(request));
@@ -274,7 +276,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public boolean forwardsForSwarm() {
+  public boolean forwardsIpv6ForSwarm() {
     return managedNetworks.withLock(managedNetworks::forwardsForSwarm);
   }
 
@@ -360,9 +362,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public Optional<Ending> ending(String container) {
+  public Optional<Ending> terminationCause(String container) {
     return api.find(path(container, "/json"))
-        .map(this::endingOf)
+        .map(this::exitCauseOf)
         .orElseGet(() -> Optional.of(Ending.of(Ending.Kind.REMOVED)));
   }
 
@@ -370,10 +372,10 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
    * Finds why a container ended, trying twice. If the engine is shutting down, the error is
    * temporary. If it is up and fails both times, the error is permanent.
    */
-  private Optional<Ending> endingOf(JsonNode container) {
+  private Optional<Ending> exitCauseOf(JsonNode container) {
     for (boolean lastAttempt = false; ; lastAttempt = true) {
       try {
-        return endingDetector.detect(container);
+        return exitCauseDetector.detect(container);
       } catch (EngineException e) {
         api.requireListening();
         if (lastAttempt) {
@@ -427,7 +429,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public void watch(EngineWatcher watcher) {
-    Thread routeWatcher = HostRoutes.watch(local ? watcher::changed : () -> {});
+    Thread routeWatcher = HostRoutes.watch(local ? watcher::descriptionChanged : () -> {});
     try (Response response =
         api.stream(Method.GET, "/events", QueryString.of("filters", EVENT_FILTERS), Map.of())) {
       watcher.connected(); // must come before readValues, which waits for data

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Implements {@link ImageStore} for a Docker Engine with the classic or containerd image store. */
-record DockerImages(EngineApi api, boolean local) implements ImageStore {
+record DockerImages(EngineApi api, boolean isOnThisHost) implements ImageStore {
   private static final String EVENT_FILTERS =
       "{\"type\":[\"image\"],\"event\":[\"load\",\"tag\",\"delete\"]}";
 
@@ -101,7 +101,9 @@ record DockerImages(EngineApi api, boolean local) implements ImageStore {
 
   @Override
   public Optional<Path> directory() {
-    return local ? ImageDirectory.LOCAL.of(api.get("/info", QueryString.NONE)) : Optional.empty();
+    return isOnThisHost
+        ? ImageDirectory.LOCAL.of(api.get("/info", QueryString.NONE))
+        : Optional.empty();
   }
 
   @Override

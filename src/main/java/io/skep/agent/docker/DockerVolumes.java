@@ -35,7 +35,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
       throw EngineException.refused("its engine is rootless");
     }
     String volumesDir = info.path("DockerRootDir").asText() + "/volumes";
-    return EngineFiles.find(address.getPath(), volumesDir, "metadata.db")
+    return EngineFiles.findDirectory(address.getPath(), volumesDir, "metadata.db")
         .orElseThrow(() -> EngineException.refused("its daemon cannot reach " + volumesDir));
   }
 
@@ -129,7 +129,7 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   }
 
   @Override
-  public Program withDefaults(Program program) {
+  public Program withImageDefaults(Program program) {
     String image = PinnedImage.of(program.image()).map(PinnedImage::id).orElse(program.image());
     return Optional.of(image)
         .filter(name -> name.matches("\\w[\\w./:@-]*"))

@@ -181,7 +181,7 @@ final class EngineApi implements Closeable {
     boolean isStopped =
         message.endsWith("No such file or directory") || message.endsWith("Connection refused");
     return EngineException.unavailable(
-        isStopped ? EngineException.NOT_RUNNING : "engine: " + message, cause);
+        isStopped ? EngineException.NOT_RUNNING_MESSAGE : "engine: " + message, cause);
   }
 
   private static String errorMessage(Response response) {

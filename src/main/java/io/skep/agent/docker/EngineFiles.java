@@ -41,7 +41,7 @@ final class EngineFiles {
    * Returns the directory's path, free of symlinks, under the listener's root or else under this
    * process's root. It must contain a file named {@code expectedFile}.
    */
-  static Optional<Path> find(String socket, String directory, String expectedFile) {
+  static Optional<Path> findDirectory(String socket, String directory, String expectedFile) {
     return Stream.of(Path.of("/proc/" + listenerPid(socket) + "/root"), Path.of("/"))
         .flatMap(root -> resolveInRoot(root, Path.of(directory)).stream())
         .filter(found -> Files.exists(found.resolve(expectedFile)))

@@ -3,7 +3,7 @@ package io.skep.agent.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.agent.docker.image.ImageRoutes;
+import io.skep.agent.docker.image.EngineImageApi;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +11,10 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
 
-/** Implements {@link ImageRoutes}, the API calls for image transfers, with an {@link EngineApi}. */
-record EngineImageRoutes(EngineApi api) implements ImageRoutes {
+/**
+ * Implements {@link EngineImageApi}, the API calls for image transfers, with an {@link EngineApi}.
+ */
+record EngineImageRoutes(EngineApi api) implements EngineImageApi {
   @Override
   public Optional<JsonNode> find(String path) {
     return api.find(path);
@@ -50,7 +52,7 @@ record EngineImageRoutes(EngineApi api) implements ImageRoutes {
   }
 
   @Override
-  public String versioned(String path) {
+  public String withVersionPrefix(String path) {
     return "/v" + api.version() + path;
   }
 }

@@ -61,7 +61,7 @@ final class EngineNetworks {
     if (body.path("EnableIPv6").asBoolean()) {
       HostIpv6.enableForwarding();
       if (HostIpv6.wasForwardingOff() && body.get("Labels") instanceof ObjectNode labels) {
-        labels.put(TaskLabels.NETWORK_NO_ROUTER, "true");
+        labels.put(TaskLabels.NETWORK_FORWARDING_OFF, "true");
       }
     }
     body.at("/IPAM/Config").forEach(EngineNetworks::clearHostBits);
@@ -71,9 +71,10 @@ final class EngineNetworks {
   /** Turns {@code 10.1.0.5/24}, which Swarm accepts but newer engines reject, into a subnet. */
   private static void clearHostBits(JsonNode pool) {
     for (String field : List.of("Subnet", "IPRange")) {
-      String block = StrictAddresses.normalizeBlock(pool.path(field).asText());
+      String block = StrictAddresses.normalizeCidr(pool.path(field).asText());
       if (!block.isEmpty() && pool instanceof ObjectNode fields) {
-        fields.put(field, IpBlock.text(IpBlock.first(block)) + block.substring(block.indexOf('/')));
+        fields.put(
+            field, IpBlock.text(IpBlock.firstAddress(block)) + block.substring(block.indexOf('/')));
       }
     }
   }

@@ -49,8 +49,8 @@ final class GatewayEndpoints {
   /** Ensures that the gateway network for the named container exists; returns its name. */
   String ensureNetworkFor(String container) {
     if (container.startsWith(RESERVED_NAME_PREFIX)) {
-      managedNetworks.ensureMesh();
-      return OverlayJson.MESH_NAME;
+      managedNetworks.ensureMeshNetwork();
+      return OverlayJson.MESH_NETWORK;
     }
     managedNetworks.ensureGateway();
     return OverlayNames.GATEWAY_BRIDGE;
@@ -64,7 +64,7 @@ final class GatewayEndpoints {
 
   private ObjectNode endpoint(String interfaceName, int priority) {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
-    masks.addTo(endpoint);
+    masks.addMasksTo(endpoint);
     ObjectNode options = endpoint.putObject("DriverOpts").put(EndpointOptions.GATEWAY, "true");
     if (networks.isDocker28OrLater()) {
       endpoint.put("GwPriority", priority);
@@ -85,7 +85,7 @@ final class GatewayEndpoints {
     List<JsonNode> all = networks.all();
     List<DefaultRoute> routes = new ArrayList<>();
     String gatewayName = "";
-    boolean usesOverlay = container.at("/Config/Labels").has(TaskLabels.RESOLVER);
+    boolean usesOverlay = container.at("/Config/Labels").has(TaskLabels.DNS_SERVER);
     for (Map.Entry<String, JsonNode> each :
         container.at("/NetworkSettings/Networks").properties()) {
       if (isGatewayEndpoint(each.getValue())) {
@@ -94,7 +94,7 @@ final class GatewayEndpoints {
         int priority = each.getValue().path("GwPriority").asInt();
         Optional<JsonNode> network = findNetwork(all, each.getKey());
         network.ifPresent(it -> routes.add(new DefaultRoute(OverlayJson.routeKind(it), priority)));
-        network.map(EngineNetworks::swarmId).ifPresent(managedNetworks::clearReservation);
+        network.map(EngineNetworks::swarmId).ifPresent(managedNetworks::clearPruneProtection);
         usesOverlay |= network.filter(OverlayJson::isOverlay).isPresent();
       }
     }
@@ -107,7 +107,7 @@ final class GatewayEndpoints {
           ensureNetworkFor(container.path("Name").asText().replaceFirst("^/", "")),
           id,
           endpoint(
-              STANDALONE_INTERFACE, DefaultRoute.lowerIfHarmless(priority.getAsInt(), routes)));
+              STANDALONE_INTERFACE, DefaultRoute.lowerIfSameRoute(priority.getAsInt(), routes)));
     } else if (priority.isEmpty() && !gatewayName.isEmpty() && !isTask) {
       networks.disconnect(gatewayName, id);
     }
@@ -148,7 +148,7 @@ final class GatewayEndpoints {
       if (isGatewayEndpoint(each.getValue()) && masks.isOutdated(each.getValue())) {
         ObjectNode endpoint =
             each.getValue().<ObjectNode>deepCopy().retain("DriverOpts", "GwPriority");
-        masks.addTo(endpoint);
+        masks.addMasksTo(endpoint);
         networks.disconnect(each.getKey(), id);
         networks.connect(each.getKey(), id, endpoint);
         return true;

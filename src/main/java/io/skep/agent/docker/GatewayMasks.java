@@ -37,7 +37,11 @@ final class GatewayMasks {
   private static final int MAX_GENERATED_NAMES = 200;
 
   private static final String MEMBER_FILTERS =
-      "{\"network\":[\"" + OverlayNames.GATEWAY_BRIDGE + "\",\"" + OverlayJson.MESH_NAME + "\"]}";
+      "{\"network\":[\""
+          + OverlayNames.GATEWAY_BRIDGE
+          + "\",\""
+          + OverlayJson.MESH_NETWORK
+          + "\"]}";
 
   /** A container in the gateway network. The ID is empty until the container has been created. */
   private record Member(String name, String id, String hostname, boolean isTask) {
@@ -114,7 +118,7 @@ final class GatewayMasks {
     listedAtNanos = System.nanoTime();
   }
 
-  void addTo(ObjectNode endpoint) {
+  void addMasksTo(ObjectNode endpoint) {
     Stream<String> generated = members.values().stream().flatMap(Member::generatedNames);
     links(Stream.concat(userChosenNames(), generated.limit(MAX_GENERATED_NAMES)))
         .forEach(endpoint.putArray("Links")::add);

@@ -87,7 +87,7 @@ final class GatewayNetwork {
     ObjectNode original = removed.<ObjectNode>deepCopy().retain(COPIED_FIELDS);
     ObjectNode copy = withRequiredSettings(original.deepCopy());
     if (EngineNetworks.swarmId(removed).isEmpty()) { // this node did not create it
-      copy.withObjectProperty("Labels").put(TaskLabels.NETWORK_ORIGINAL, original.toString());
+      copy.withObjectProperty("Labels").put(TaskLabels.NETWORK_OLD_SETTINGS, original.toString());
     }
     try {
       networks.create(copy);
@@ -109,7 +109,7 @@ final class GatewayNetwork {
 
   /** Removes this node's unused network and restores any original; returns whether it is gone. */
   boolean removeIfUnused(JsonNode network) {
-    String original = network.path("Labels").path(TaskLabels.NETWORK_ORIGINAL).asText();
+    String original = network.path("Labels").path(TaskLabels.NETWORK_OLD_SETTINGS).asText();
     try {
       JsonNode settings = EngineApi.JSON.readTree(original);
       boolean gone = networks.removeIfUnused(network);
@@ -119,7 +119,7 @@ final class GatewayNetwork {
       return gone;
     } catch (JsonProcessingException e) {
       throw EngineException.refused(
-          "label " + TaskLabels.NETWORK_ORIGINAL + ": " + original + " (expected: JSON)");
+          "label " + TaskLabels.NETWORK_OLD_SETTINGS + ": " + original + " (expected: JSON)");
     }
   }
 }

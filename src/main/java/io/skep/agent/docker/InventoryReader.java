@@ -67,8 +67,8 @@ record InventoryReader(EngineApi api, boolean local) {
                         ? isSubnetInUse(it)
                         : new EngineNetworks(api).findByName(it).isPresent())
             .toList(),
-        new LinkReader(api, all).read(query.networks(), takenOver),
-        new OwnFilesReader(api).read(takenOver));
+        new DependentsReader(api, all).read(query.networks(), takenOver),
+        new WrittenFilesReader(api).read(takenOver));
   }
 
   /** Whether a user's network overlaps the subnet. Skep's own are removed if they conflict. */

@@ -83,7 +83,9 @@ final class ManagedNetworks {
         networks.all().stream()
             .anyMatch(
                 other -> EngineNetworks.name(other).equals(desired.name()) && !tryEvict(other));
-    if (taken || name.equals(OverlayNames.GATEWAY_BRIDGE) || name.equals(OverlayJson.MESH_NAME)) {
+    if (taken
+        || name.equals(OverlayNames.GATEWAY_BRIDGE)
+        || name.equals(OverlayJson.MESH_NETWORK)) {
       name = OverlayNames.disambiguatedName(name, desired.id());
     }
     ObjectNode body = OverlayJson.of(desired, name, networks.isDocker28OrLater());
@@ -112,7 +114,7 @@ final class ManagedNetworks {
       String bridge = other.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText();
       foundConflict |=
           overlap.isPresent()
-              || (bridge.equals(OverlayNames.bridge(desired.vxlan())) && tryEvict(other));
+              || (bridge.equals(OverlayNames.bridgeDevice(desired.vxlan())) && tryEvict(other));
     }
     return foundConflict;
   }
@@ -128,7 +130,7 @@ final class ManagedNetworks {
       return networks.remove(other);
     }
     return !EngineNetworks.swarmId(other).isEmpty()
-        && !other.path("Labels").has(TaskLabels.NETWORK_ORIGINAL)
+        && !other.path("Labels").has(TaskLabels.NETWORK_OLD_SETTINGS)
         && networks.removeIfUnused(other);
   }
 
@@ -138,7 +140,7 @@ final class ManagedNetworks {
   }
 
   /** Ends a reservation, because the container that has joined the network now keeps it in use. */
-  void clearReservation(String id) {
+  void clearPruneProtection(String id) {
     reservedAtNanos.remove(id);
   }
 
@@ -155,7 +157,7 @@ final class ManagedNetworks {
 
   /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
   boolean forwardsForSwarm() {
-    return !networks.withLabel(TaskLabels.NETWORK_NO_ROUTER).isEmpty();
+    return !networks.withLabel(TaskLabels.NETWORK_FORWARDING_OFF).isEmpty();
   }
 
   /** Removes one network, unless a container needs it; returns whether it is gone. */
@@ -169,9 +171,9 @@ final class ManagedNetworks {
                 .collect(Collectors.toSet()));
   }
 
-  void ensureMesh() {
+  void ensureMeshNetwork() {
     subnets.recordSubnet(
-        find(NetworkEngine.MESH).orElseGet(() -> create(OverlayJson.meshNetwork())));
+        find(NetworkEngine.MESH_NETWORK_ID).orElseGet(() -> create(OverlayJson.meshNetwork())));
   }
 
   void ensureGateway() {
@@ -228,7 +230,7 @@ final class ManagedNetworks {
   private static boolean isPermanent(JsonNode network) {
     String id = EngineNetworks.swarmId(network);
     return id.equals(NetworkEngine.GATEWAY)
-        || (id.equals(NetworkEngine.MESH) && !network.path("EnableIPv6").asBoolean());
+        || (id.equals(NetworkEngine.MESH_NETWORK_ID) && !network.path("EnableIPv6").asBoolean());
   }
 
   private ObjectNode createRequest(NodeNetwork desired) {

@@ -17,13 +17,13 @@ final class MountpointFallback {
         && hostConfig.get("Mounts") instanceof ArrayNode mounts) {
       mounts
           .valueStream()
-          .filter(MountpointFallback::canBeBind)
+          .filter(MountpointFallback::fitsInBinds)
           .forEach(mount -> hostConfig.withArrayProperty("Binds").add(toBind(mount)));
-      mounts.removeIf(MountpointFallback::canBeBind);
+      mounts.removeIf(MountpointFallback::fitsInBinds);
     }
   }
 
-  private static boolean canBeBind(JsonNode mount) {
+  private static boolean fitsInBinds(JsonNode mount) {
     return mount.at("/BindOptions/CreateMountpoint").asBoolean()
         && !mount.at("/BindOptions/NonRecursive").asBoolean()
         && !(mount.path("Source").asText() + mount.path("Target").asText()).contains(":");

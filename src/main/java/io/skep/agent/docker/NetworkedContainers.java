@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.github.dockerjava.transport.DockerHttpClient.Request.Method;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import io.skep.agent.docker.NetworkedReader.Details;
+import io.skep.agent.docker.NetworkedContainerReader.Details;
 import io.skep.agent.engine.EngineException;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
@@ -36,11 +36,11 @@ final class NetworkedContainers {
   /** Lists the running containers that use the swarm's networks or this node's DNS server. */
   List<NetworkedContainer> running() {
     List<JsonNode> all = networks.all();
-    NetworkedReader reader = new NetworkedReader(all, OverlayNames.hasIpv6());
+    NetworkedContainerReader reader = new NetworkedContainerReader(all, OverlayNames.hasIpv6());
     // Without swarm networks, only standalone containers with this label matter.
     QueryString query =
         all.stream().allMatch(network -> EngineNetworks.swarmId(network).isEmpty())
-            ? QueryString.of("filters", EngineNetworks.filter("label", TaskLabels.CONTAINER))
+            ? QueryString.of("filters", EngineNetworks.filter("label", TaskLabels.STANDALONE_KEY))
             : QueryString.NONE;
     List<NetworkedContainer> found = new ArrayList<>();
     for (JsonNode each : api.get("/containers/json", query)) {
@@ -51,14 +51,16 @@ final class NetworkedContainers {
     return found;
   }
 
-  /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
+  /**
+   * Lists all containers, keyed both by ID and by their {@link TaskLabels#STANDALONE_KEY} label.
+   */
   Map<String, NetworkEngine.ListedContainer> all() {
     Map<String, NetworkEngine.ListedContainer> found = new HashMap<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {
       NetworkEngine.ListedContainer container = ContainerReader.parseListed(each);
       found.put(container.id(), container);
       // "docker commit" copies the label. The oldest container is listed last and wins.
-      found.put(each.path("Labels").path(TaskLabels.CONTAINER).asText(""), container);
+      found.put(each.path("Labels").path(TaskLabels.STANDALONE_KEY).asText(""), container);
     }
     return found;
   }
@@ -69,7 +71,7 @@ final class NetworkedContainers {
     if (cached.pid() == 0) {
       cached =
           api.find("/containers/" + container + "/json")
-              .map(NetworkedReader::parseDetails)
+              .map(NetworkedContainerReader::parseDetails)
               .orElse(Details.GONE);
       detailsCache.put(container, cached);
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.ContainerRequest;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ContainerOption;
 import java.util.List;
@@ -90,7 +90,7 @@ final class OptionsJson {
         && !request.labels().containsKey(TaskLabels.OWN_ADDRESS) // else DNS already does so
         && !alreadyMapped
         && !request.overlays().isEmpty()
-        && !request.labels().containsKey(OneOff.LABEL)) {
+        && !request.labels().containsKey(OneOffNames.LABEL)) {
       body.withArray("/HostConfig/ExtraHosts")
           .add(name + ":" + OverlayNames.ip(request.overlays().getFirst()));
     }

@@ -22,7 +22,7 @@ final class OverlayJson {
    * The name of the routing mesh's network. It must sort first, because engines before API 1.48
    * take a container's default route from the network whose name sorts first.
    */
-  static final String MESH_NAME = "0-skep-mesh";
+  static final String MESH_NETWORK = "0-skep-mesh";
 
   private OverlayJson() {}
 
@@ -30,12 +30,12 @@ final class OverlayJson {
    * Builds an overlay's bridge, which has no address on the host and no route to the outside.
    * {@code supportsIsolatedIpv6} is whether the engine can also keep IPv6 addresses off the host.
    */
-  static ObjectNode of(OverlayNetwork network, String name, boolean supportsIsolatedIpv6) {
-    ObjectNode body = bridge(name, OverlayNames.bridge(network.vxlan()), network.id());
+  static ObjectNode of(OverlayNetwork network, String engineName, boolean supportsIsolatedIpv6) {
+    ObjectNode body = bridge(engineName, OverlayNames.bridgeDevice(network.vxlan()), network.id());
     body.put("Internal", true);
     ObjectNode labels = body.withObject("/Labels");
     labels.put(TaskLabels.NETWORK_INTERNAL, Boolean.toString(network.internal()));
-    if (!name.equals(network.name())) {
+    if (!engineName.equals(network.name())) {
       labels.put(TaskLabels.NETWORK_NAME, network.name());
     }
     boolean ipv6 = network.pools().stream().anyMatch(pool -> !pool.hasIpv4Subnet());
@@ -64,7 +64,7 @@ final class OverlayJson {
   /** Whether an engine network implements an overlay of the swarm. */
   static boolean isOverlay(JsonNode network) {
     return !EngineNetworks.swarmId(network).isEmpty()
-        && OverlayNames.isOverlay(
+        && OverlayNames.isOverlayBridge(
             network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText());
   }
 
@@ -84,7 +84,7 @@ final class OverlayJson {
   }
 
   static ObjectNode meshNetwork() {
-    return natBridge(MESH_NAME, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH);
+    return natBridge(MESH_NETWORK, OverlayNames.MESH_BRIDGE, NetworkEngine.MESH_NETWORK_ID);
   }
 
   /** Builds the network through which containers of overlays reach the outside. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record RegistryImages(EngineApi api) {
   void pull(String image, @Nullable String registryAuth, Runnable onResponse) {
     QueryString queryString = QueryString.of("fromImage", image);
-    if (!ImageName.isTagged(image)) {
+    if (!ImageName.hasTagOrDigest(image)) {
       queryString = queryString.and("tag", "latest");
     }
     Map<String, String> headers =

@@ -42,12 +42,12 @@ final class SecretProviderJson {
     byte[] bytes =
         decodeBase64(value)
             .orElseThrow(() -> new PluginException("sent a Value that is not base64"));
-    if (bytes.length == 0 || bytes.length >= PayloadSpecs.SECRET_LIMIT) {
+    if (bytes.length == 0 || bytes.length >= PayloadSpecs.SECRET_LIMIT_BYTES) {
       throw new PluginException(
           "sent %s (expected: from 1 to %d bytes)"
               .formatted(
                   bytes.length == 0 ? "no value" : "a value of " + bytes.length + " bytes",
-                  PayloadSpecs.SECRET_LIMIT - 1));
+                  PayloadSpecs.SECRET_LIMIT_BYTES - 1));
     }
     return new SecretAnswer.Value(Base64.getEncoder().encodeToString(bytes));
   }

@@ -15,13 +15,13 @@ final class UsageReader {
   private static final int MIN_EVICTION_THRESHOLD = 64;
 
   private final EngineApi api;
-  private final boolean local;
+  private final boolean engineIsLocal;
   private final Map<String, ControlGroup> cgroups = new ConcurrentHashMap<>();
   private volatile int evictionThreshold = MIN_EVICTION_THRESHOLD;
 
-  UsageReader(EngineApi api, boolean local) {
+  UsageReader(EngineApi api, boolean engineIsLocal) {
     this.api = api;
-    this.local = local;
+    this.engineIsLocal = engineIsLocal;
   }
 
   Optional<ContainerUsage> read(String container) {
@@ -30,7 +30,7 @@ final class UsageReader {
       if (cached != null) {
         return Optional.of(cached.read());
       }
-      Optional<ControlGroup> found = local ? findCgroup(container) : Optional.empty();
+      Optional<ControlGroup> found = engineIsLocal ? findCgroup(container) : Optional.empty();
       if (found.isPresent()) {
         ContainerUsage usage = found.get().read();
         cache(container, found.get());

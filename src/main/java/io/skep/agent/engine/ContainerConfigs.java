@@ -18,7 +18,7 @@ public final class ContainerConfigs {
         .path("Labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-    return new VolumeWriter(name, TaskLabels.current(name, labels), program(config, ""));
+    return new VolumeWriter(name, TaskLabels.withCurrentTask(name, labels), program(config, ""));
   }
 
   /** {@code imageId} is empty if unknown. */

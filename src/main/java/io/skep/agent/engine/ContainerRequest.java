@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param hostPorts ports to publish on the node itself; with 0 the engine chooses the port
  * @param networks networks that already exist on the engine, such as {@code host}
  * @param nodeNetworks node-local networks of the swarm, which are created on demand
- * @param mesh whether the container publishes ports in the routing mesh
+ * @param usesRoutingMesh whether the container publishes ports in the routing mesh
  * @param files the mounts of the task's secrets and configs
  * @param publishing the node addresses on which ports are published
  * @param devices the host devices that a label requests; none unless the leader authorized them
@@ -45,7 +45,7 @@ public record ContainerRequest(
     List<NetworkAttachment> networks,
     List<NodeNetwork> nodeNetworks,
     List<OverlayAttachment> overlays,
-    boolean mesh,
+    boolean usesRoutingMesh,
     List<Mount> files,
     PublishLabels publishing,
     DeviceLabel devices,
@@ -72,7 +72,7 @@ public record ContainerRequest(
       List<NetworkAttachment> networks,
       List<NodeNetwork> nodeNetworks,
       List<OverlayAttachment> overlays,
-      boolean mesh,
+      boolean usesRoutingMesh,
       List<Mount> files,
       PublishLabels publishing,
       DeviceLabel devices) {
@@ -87,7 +87,7 @@ public record ContainerRequest(
         networks,
         nodeNetworks,
         overlays,
-        mesh,
+        usesRoutingMesh,
         files,
         publishing,
         devices,
@@ -127,7 +127,7 @@ public record ContainerRequest(
         networks,
         nodeNetworks,
         overlays,
-        mesh,
+        usesRoutingMesh,
         files,
         publishing,
         replacement,
@@ -146,7 +146,7 @@ public record ContainerRequest(
         networks,
         nodeNetworks,
         overlays,
-        mesh,
+        usesRoutingMesh,
         files,
         publishing,
         devices,

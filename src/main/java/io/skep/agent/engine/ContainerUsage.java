@@ -5,6 +5,7 @@ package io.skep.agent.engine;
  *
  * @param cpuNanos the CPU time since the container started
  * @param memoryBytes the memory in use, excluding inactive page cache
- * @param costly whether the sample came from the engine's API, which should be polled less often
+ * @param fromEngineApi whether the sample came from the engine's API, which should be polled less
+ *     often
  */
-public record ContainerUsage(long cpuNanos, long memoryBytes, boolean costly) {}
+public record ContainerUsage(long cpuNanos, long memoryBytes, boolean fromEngineApi) {}

@@ -67,7 +67,7 @@ public interface Engine {
    * Returns why a container ended, such as a user's stop, an OOM kill or an engine shutdown; empty
    * if its program exited on its own. The exit code does not show this.
    */
-  Optional<Ending> ending(String container);
+  Optional<Ending> terminationCause(String container);
 
   /**
    * Asks a container to stop, and kills it after the grace period. Returns when it has ended; does
@@ -83,7 +83,8 @@ public interface Engine {
 
   /**
    * Lists all containers, running or not, that have all of these labels; null matches any value.
-   * Here and in {@link #inspect}, labels are adjusted for reuse by {@link TaskLabels#current}.
+   * Here and in {@link #inspect}, labels are adjusted for reuse by {@link
+   * TaskLabels#withCurrentTask}.
    */
   List<ContainerSummary> list(Map<String, @Nullable String> labels);
 

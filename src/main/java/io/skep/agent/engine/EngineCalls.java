@@ -37,16 +37,16 @@ public final class EngineCalls implements AutoCloseable {
    * EngineException} (unavailable).
    */
   public <T> CompletableFuture<T> run(Duration timeout, Callable<T> call) {
-    return runUnbounded(() -> callWithPermit(permits, timeout, call));
+    return runWithoutLimits(() -> callWithPermit(permits, timeout, call));
   }
 
   /** Runs a call that may take long but costs the engine little, such as a pull or a stop. */
-  public <T> CompletableFuture<T> runLong(Duration timeout, Callable<T> call) {
-    return runUnbounded(() -> callWithPermit(longPermits, timeout, call));
+  public <T> CompletableFuture<T> runSlowCall(Duration timeout, Callable<T> call) {
+    return runWithoutLimits(() -> callWithPermit(longPermits, timeout, call));
   }
 
   /** Runs work, such as a stream, with no permit or timeout. Cancelling interrupts it. */
-  public <T> CompletableFuture<T> runUnbounded(Callable<T> work) {
+  public <T> CompletableFuture<T> runWithoutLimits(Callable<T> work) {
     Call<T> call = new Call<>(work);
     if (closed) {
       call.cancel(false);

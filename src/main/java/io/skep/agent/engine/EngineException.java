@@ -2,7 +2,7 @@ package io.skep.agent.engine;
 
 /** A call to the Docker Engine failed. The message is the engine's own if it gave one. */
 public final class EngineException extends RuntimeException {
-  public static final String NOT_RUNNING = "the Docker Engine is not running";
+  public static final String NOT_RUNNING_MESSAGE = "the Docker Engine is not running";
 
   private final Kind kind;
 

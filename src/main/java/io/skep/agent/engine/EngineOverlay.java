@@ -6,17 +6,19 @@ import java.util.List;
 
 /**
  * The bridge network, named {@code name}, that implements an overlay network on this node's Docker
- * Engine. With {@code onHost}, the gateway address is on the host, as Skep 0.2.0 created overlays.
+ * Engine. With {@code gatewayOnHost}, the gateway address is on the host, as Skep 0.2.0 created
+ * overlays.
  */
-public record EngineOverlay(OverlayNetwork network, String name, boolean onHost) {
+public record EngineOverlay(OverlayNetwork network, String name, boolean gatewayOnHost) {
   /**
    * Returns the name servers for a new container in one or more overlays. The first is this node's
-   * DNS server. If all overlays are {@code onHost}, it is the only one, and forwards to the user's.
+   * DNS server. If all overlays are {@code gatewayOnHost}, it is the only one, and forwards to the
+   * user's.
    */
   public static List<String> nameServers(
       List<EngineOverlay> overlays, boolean hasOtherNetworks, List<String> userServers) {
     for (EngineOverlay overlay : overlays) {
-      if (!overlay.onHost()) {
+      if (!overlay.gatewayOnHost()) {
         List<String> servers = new ArrayList<>(userServers);
         servers.addFirst(OverlayNames.gateway(overlay.network()));
         return List.copyOf(servers);

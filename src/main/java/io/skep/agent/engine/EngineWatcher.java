@@ -8,5 +8,5 @@ public interface EngineWatcher {
   void event(EngineEvent event);
 
   /** The result of {@link Engine#describe} may have changed. */
-  void changed();
+  void descriptionChanged();
 }

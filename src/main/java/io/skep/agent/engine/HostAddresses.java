@@ -43,7 +43,7 @@ public final class HostAddresses {
   /** Returns the addresses to bind in order to listen on all host addresses in a scope. */
   public static List<String> within(PublishScope scope, List<InetAddress> hostAddresses) {
     List<String> found = new ArrayList<>();
-    for (String block : scope.blocks()) {
+    for (String block : scope.cidrs()) {
       Optional<String> single = PublishScope.singleAddress(block);
       if (block.endsWith("/0")) {
         if (block.equals(PublishScope.ALL_IPV4) || OverlayNames.hasIpv6()) {

@@ -47,9 +47,9 @@ public final class HostIpv6 {
     }
     try {
       if (!wasForwardingOff() && !isForwarding()) {
-        HostParameters.saveOriginal(sysctlPath("all", FORWARDING));
+        HostSysctls.saveOriginal(sysctlPath("all", FORWARDING));
         for (String device : uplinks()) {
-          HostParameters.saveOriginal(sysctlPath(device, FORWARDING));
+          HostSysctls.saveOriginal(sysctlPath(device, FORWARDING));
         }
       }
       if (wasForwardingOff() || forwardsForMeshBridge()) {
@@ -75,8 +75,8 @@ public final class HostIpv6 {
     keepAcceptingRa();
     try {
       for (String device : wasForwardingOff() ? List.of("all", "default") : List.<String>of()) {
-        if (HostParameters.value(sysctlPath(device, FORWARDING)).equals("0")) {
-          HostParameters.write(sysctlPath(device, FORWARDING), "1");
+        if (HostSysctls.value(sysctlPath(device, FORWARDING)).equals("0")) {
+          HostSysctls.write(sysctlPath(device, FORWARDING), "1");
         }
       }
     } catch (IOException e) {
@@ -94,11 +94,11 @@ public final class HostIpv6 {
     }
     List<String> affected =
         uplinks().stream()
-            .filter(device -> HostParameters.value(sysctlPath(device, "accept_ra")).equals("1"))
+            .filter(device -> HostSysctls.value(sysctlPath(device, "accept_ra")).equals("1"))
             .toList();
-    HostParameters.saveOriginal(sysctlPath("all", FORWARDING), "0");
+    HostSysctls.saveOriginal(sysctlPath("all", FORWARDING), "0");
     for (String device : uplinks()) {
-      HostParameters.saveOriginal(sysctlPath(device, FORWARDING), "0");
+      HostSysctls.saveOriginal(sysctlPath(device, FORWARDING), "0");
     }
     keepAcceptingRa();
     return affected;
@@ -106,14 +106,15 @@ public final class HostIpv6 {
 
   /** Whether the engine gave the mesh bridge IPv6, and so turns forwarding on at startup. */
   private static boolean forwardsForMeshBridge() {
-    String gatewayAddress = IpBlock.text(IpBlock.plus(IpBlock.first(OverlayNames.MESH_SUBNET6), 1));
+    String gatewayAddress =
+        IpBlock.text(IpBlock.plus(IpBlock.firstAddress(OverlayNames.MESH_SUBNET6), 1));
     return hasAddress(OverlayNames.MESH_BRIDGE, gatewayAddress)
         && !hasAddress(OverlayNames.MESH_BRIDGE, LINK_LOCAL);
   }
 
   private static void forceAcceptRa(String file) throws IOException {
-    if (HostParameters.value(file).equals("1")) {
-      HostParameters.saveOriginal(file);
+    if (HostSysctls.value(file).equals("1")) {
+      HostSysctls.saveOriginal(file);
       Files.writeString(Path.of(file), "2", StandardOpenOption.WRITE);
     }
   }
@@ -123,17 +124,17 @@ public final class HostIpv6 {
   }
 
   public static boolean isForwarding() {
-    return HostParameters.value(sysctlPath("all", FORWARDING)).equals("1");
+    return HostSysctls.value(sysctlPath("all", FORWARDING)).equals("1");
   }
 
   /** Whether IPv6 forwarding was off before the swarm needed it. */
   public static boolean wasForwardingOff() {
-    return HostParameters.savedLines().contains(sysctlPath("all", FORWARDING) + " 0");
+    return HostSysctls.savedLines().contains(sysctlPath("all", FORWARDING) + " 0");
   }
 
   public static boolean hasAddress(String device, String address) {
     String digits = HexFormat.of().formatHex(InetAddress.ofLiteral(address).getAddress());
-    return HostParameters.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
+    return HostSysctls.lines(Path.of("/proc/thread-self/net/if_inet6")).stream()
         .anyMatch(line -> line.startsWith(digits) && line.endsWith(" " + device));
   }
 
@@ -141,7 +142,7 @@ public final class HostIpv6 {
   public static List<String> originalUplinks() {
     return wasForwardingOff()
         ? filterUplinks(
-            HostParameters.savedLines().stream()
+            HostSysctls.savedLines().stream()
                 .filter(line -> line.startsWith(CONF_DIR) && line.contains("/" + FORWARDING + " "))
                 .map(line -> line.substring(CONF_DIR.length(), line.lastIndexOf('/'))))
         : uplinks();

@@ -20,12 +20,12 @@ public interface ImageExchange {
   record Layer(String digest, String mediaType, long size) {}
 
   /** Receives layers, in any order. */
-  interface Sink {
+  interface ImageSink {
     /** Returns the stream to write the layer to. The next call ends the layer. */
     OutputStream layer(Layer layer) throws IOException;
   }
 
-  interface Source {
+  interface ImageSource {
     /** Returns the image config, whose digest is the image's ID. */
     byte[] config();
 
@@ -33,11 +33,11 @@ public interface ImageExchange {
     List<Layer> layers();
 
     /** Writes each of the given layers once. */
-    void write(Set<Layer> requested, Sink sink) throws IOException;
+    void write(Set<Layer> requested, ImageSink sink) throws IOException;
   }
 
   /** An image that is being loaded. Closing it before {@link #finish} leaves no image behind. */
-  interface Load extends Sink, Closeable {
+  interface Load extends ImageSink, Closeable {
     /** Returns the layers that the engine does not have. */
     Set<Layer> missing();
 
@@ -52,7 +52,7 @@ public interface ImageExchange {
   boolean pin(PinnedImage image);
 
   /** Reads the engine's image files directly, which is faster, unless an export is forced. */
-  Source open(PinnedImage image, boolean forceExport) throws IOException;
+  ImageSource open(PinnedImage image, boolean forceExport) throws IOException;
 
   /** Fails for another platform, or with {@link InsufficientSpaceException} on a full disk. */
   Load load(PinnedImage image, byte[] config, List<Layer> layers) throws IOException;

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  */
 public interface NetworkEngine {
   /** The network ID used for the bridge that connects containers to the routing mesh. */
-  String MESH = "mesh";
+  String MESH_NETWORK_ID = "mesh";
 
   /** The network ID used for the gateway network, if this node created it. */
   String GATEWAY = "gateway";
@@ -28,7 +28,7 @@ public interface NetworkEngine {
   EngineOverlay ensureOverlay(OverlayNetwork network);
 
   /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
-  boolean forwardsForSwarm();
+  boolean forwardsIpv6ForSwarm();
 
   /** Removes this node's bridge for a network that the swarm has removed, unless it is in use. */
   void releaseNetwork(String network);
@@ -49,7 +49,9 @@ public interface NetworkEngine {
 
   record ListedContainer(String id, String name, boolean running) {}
 
-  /** Lists all containers, keyed both by ID and by their {@link TaskLabels#CONTAINER} label. */
+  /**
+   * Lists all containers, keyed both by ID and by their {@link TaskLabels#STANDALONE_KEY} label.
+   */
   Map<String, ListedContainer> containers();
 
   /** Returns the host name of a container; empty if the container is gone. */

@@ -9,8 +9,9 @@ import java.util.Set;
  *
  * @param task the task ID; empty for a standalone container
  * @param pid the PID of its first process, used to find its network namespace
- * @param addresses IPv4 addresses by swarm network ID; the key {@link NetworkEngine#MESH} stands
- *     for the routing mesh's bridge, or else for the gateway network ({@code docker_gwbridge})
+ * @param addresses IPv4 addresses by swarm network ID; the key {@link
+ *     NetworkEngine#MESH_NETWORK_ID} stands for the routing mesh's bridge, or else for the gateway
+ *     network ({@code docker_gwbridge})
  * @param addresses6 IPv6 addresses with the same keys; see also {@link OverlayNames#meshAddress6}
  * @param macs the MAC address for each IPv4 address
  * @param all the addresses in all networks, except internal networks outside the swarm

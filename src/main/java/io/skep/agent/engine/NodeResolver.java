@@ -35,7 +35,7 @@ public final class NodeResolver {
     if (staysInternal) {
       ipv4MappedAddress(servers.getFirst()).ifPresent(hostConfig.withArrayProperty("Dns")::add);
     }
-    labels.put(TaskLabels.RESOLVER, servers.getFirst());
+    labels.put(TaskLabels.DNS_SERVER, servers.getFirst());
     // Even an empty value is set, to override a label inherited from a committed image.
     if (!requestedServers.isEmpty() || !labels.has(TaskLabels.TASK_ID)) {
       labels.put(TaskLabels.NAME_SERVERS, String.join(",", requestedServers));
@@ -63,8 +63,8 @@ public final class NodeResolver {
     boolean isLegacy =
         dns.size() == 1
             && (first.equals(OverlayNames.NAME_SERVER) || legacyAddresses.contains(first))
-            && (labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.CONTAINER));
-    return isLegacy || first.equals(labels.path(TaskLabels.RESOLVER).asText()) ? first : "";
+            && (labels.has(TaskLabels.TASK_ID) || labels.has(TaskLabels.STANDALONE_KEY));
+    return isLegacy || first.equals(labels.path(TaskLabels.DNS_SERVER).asText()) ? first : "";
   }
 
   /**
@@ -73,7 +73,7 @@ public final class NodeResolver {
    */
   public static List<String> legacyAddresses(JsonNode network) {
     List<String> gateways = new ArrayList<>();
-    if (OverlayNames.isOverlay(
+    if (OverlayNames.isOverlayBridge(
             network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText())
         && network.path("Internal").asBoolean()
         && !network.path("Labels").has(TaskLabels.NETWORK_INTERNAL)) {

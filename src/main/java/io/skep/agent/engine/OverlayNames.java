@@ -63,15 +63,15 @@ public final class OverlayNames {
    */
   public static String meshAddress6(String subnet6, String ipv4) {
     long number = Ipv4Block.address(ipv4).orElseThrow();
-    return IpBlock.text(IpBlock.plus(IpBlock.first(subnet6), number));
+    return IpBlock.text(IpBlock.plus(IpBlock.firstAddress(subnet6), number));
   }
 
   /** Returns the UDP port of encrypted networks, which is the same on all nodes. */
-  public static int tunnelPort(int vxlanPort) {
+  public static int encryptedPort(int vxlanPort) {
     return vxlanPort + 1;
   }
 
-  public static String bridge(long vxlanId) {
+  public static String bridgeDevice(long vxlanId) {
     return "ov" + vxlanId;
   }
 
@@ -80,7 +80,7 @@ public final class OverlayNames {
     return name + "-" + id;
   }
 
-  public static boolean isOverlay(String bridge) {
+  public static boolean isOverlayBridge(String bridge) {
     return bridge.matches("ov[0-9]+");
   }
 

@@ -1,7 +1,7 @@
 package io.skep.agent.engine;
 
 import io.skep.model.Immutable;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.ComposeService;
 import io.skep.model.spec.ServiceSpec;
@@ -25,7 +25,7 @@ public final class ProjectLabels {
     String project = project(task).orElse(null);
     String key =
         ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
-    if (project == null || key == null || OneOff.isOneOff(task.serviceId())) {
+    if (project == null || key == null || OneOffNames.isOneOff(task.serviceId())) {
       return Map.of();
     }
     return Map.of(
@@ -42,7 +42,7 @@ public final class ProjectLabels {
   }
 
   /** Returns the mount with the labels that its volume gets if the task's container creates it. */
-  public static Mount addTo(Mount mount, AssignedTask task) {
+  public static Mount withVolumeLabels(Mount mount, AssignedTask task) {
     VolumeOptions options = mount.volumeOptions();
     String project = project(task).orElse(null);
     String name = mount.source();

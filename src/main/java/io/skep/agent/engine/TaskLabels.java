@@ -36,28 +36,28 @@ public final class TaskLabels {
   public static final String NETWORK_INTERNAL = "io.skep.network.internal";
 
   /** On an IPv6 network: the host had IPv6 forwarding off before the swarm needed it. */
-  public static final String NETWORK_NO_ROUTER = "io.skep.network.no-router";
+  public static final String NETWORK_FORWARDING_OFF = "io.skep.network.no-router";
 
   /** On an overlay that was renamed to avoid a local network's name: its name in the swarm. */
   public static final String NETWORK_NAME = "io.skep.network.name";
 
   /** On a {@code docker_gwbridge} that replaces an existing one: its old settings, as JSON. */
-  public static final String NETWORK_ORIGINAL = "io.skep.network.original";
+  public static final String NETWORK_OLD_SETTINGS = "io.skep.network.original";
 
   /** On a container in overlay networks: the address of the node's DNS server. */
-  public static final String RESOLVER = "io.skep.resolver";
+  public static final String DNS_SERVER = "io.skep.resolver";
 
   /**
    * On a standalone container created in the swarm's networks: the key by which the managers know
    * it, because the container had no ID yet when they registered it.
    */
-  public static final String CONTAINER = "io.skep.container";
+  public static final String STANDALONE_KEY = "io.skep.container";
 
   /** On a container in overlay networks: the name servers that the user requested. */
   public static final String NAME_SERVERS = "io.skep.dns";
 
   /** The ids of the cluster volumes that the container mounts, separated by commas. */
-  public static final String VOLUMES = "io.skep.cluster-volumes";
+  public static final String CLUSTER_VOLUMES = "io.skep.cluster-volumes";
 
   /** The containers whose namespaces the container shares, separated by commas. */
   public static final String NAMESPACES = "io.skep.namespaces";
@@ -74,7 +74,10 @@ public final class TaskLabels {
   /** Marks a container to which its service's name resolves directly, without a virtual IP. */
   public static final String OWN_ADDRESS = "io.skep.own-address";
 
-  /** Only in the result of {@link #current}: the task for which a reused container was created. */
+  /**
+   * Only in the result of {@link #withCurrentTask}: the task for which a reused container was
+   * created.
+   */
   public static final String FIRST_TASK_ID = "first-task.id";
 
   private TaskLabels() {}
@@ -83,7 +86,7 @@ public final class TaskLabels {
    * Returns a container's labels with the ID and name of its current task. Labels are immutable, so
    * a container that a later task of its slot reuses is only renamed, and the name gives the ID.
    */
-  public static Map<String, String> current(String container, Map<String, String> labels) {
+  public static Map<String, String> withCurrentTask(String container, Map<String, String> labels) {
     Map<String, String> current = new TreeMap<>(labels);
     current.remove(FIRST_TASK_ID); // It is used in a host path, so no spec or image may set it.
     String firstTaskName = labels.getOrDefault(TASK_NAME, "");
@@ -101,16 +104,18 @@ public final class TaskLabels {
     return current;
   }
 
-  /** Like {@link #current(String, Map)}, for the name and the labels in the engine's JSON. */
-  public static Map<String, String> current(JsonNode name, JsonNode labels) {
+  /**
+   * Like {@link #withCurrentTask(String, Map)}, for the name and the labels in the engine's JSON.
+   */
+  public static Map<String, String> withCurrentTask(JsonNode name, JsonNode labels) {
     Map<String, String> all = new TreeMap<>();
     labels.properties().forEach(label -> all.put(label.getKey(), label.getValue().asText()));
-    return current(name.asText().replaceFirst("^/", ""), all);
+    return withCurrentTask(name.asText().replaceFirst("^/", ""), all);
   }
 
   /** Returns the ID of the container's current task; empty if it belongs to no task. */
   public static String taskId(JsonNode name, JsonNode labels) {
-    return current(name, labels).getOrDefault(TASK_ID, "");
+    return withCurrentTask(name, labels).getOrDefault(TASK_ID, "");
   }
 
   /** Returns the labels of a task's container: those of the spec, overridden by Swarm's. */
@@ -120,10 +125,10 @@ public final class TaskLabels {
     if (specLabels != null) {
       labels.putAll(specLabels);
     }
-    labels.remove(VOLUMES);
+    labels.remove(CLUSTER_VOLUMES);
     task.dependencies()
         .volumes()
-        .forEach(it -> labels.merge(VOLUMES, it.id().value(), (a, b) -> a + "," + b));
+        .forEach(it -> labels.merge(CLUSTER_VOLUMES, it.id().value(), (a, b) -> a + "," + b));
     if (task.dependencies().asCompose()) {
       labels.put(AS_COMPOSE, "");
     }

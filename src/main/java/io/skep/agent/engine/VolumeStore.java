@@ -30,7 +30,7 @@ public interface VolumeStore {
   Optional<VolumeWriter> writer(String container);
 
   /** Fills in the image's default entrypoint and command, if the engine has the image. */
-  default Program withDefaults(Program program) {
+  default Program withImageDefaults(Program program) {
     return program;
   }
 }

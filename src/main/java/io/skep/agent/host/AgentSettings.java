@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param resendInterval interval at which an unanswered report or registration is sent again
  * @param maxBatchSize maximum number of task reports in one message
  * @param describeInterval interval at which the engine's description is polled for changes
- * @param sweepInterval interval at which containers are listed, in case an engine event was missed
+ * @param listInterval interval at which containers are listed, in case an engine event was missed
  * @param engineGrace how long the engine may be unreachable before the agent stops its heartbeats
  * @param minRetryDelay delay before the first retry of an engine call; doubles with each retry
  * @param registryTimeout how long a registry may stay silent before a task starts with the image
@@ -23,7 +23,7 @@ public record AgentSettings(
     Duration resendInterval,
     int maxBatchSize,
     Duration describeInterval,
-    Duration sweepInterval,
+    Duration listInterval,
     Duration engineGrace,
     Duration minRetryDelay,
     Duration maxRetryDelay,
@@ -45,7 +45,7 @@ public record AgentSettings(
       Duration resendInterval,
       int maxBatchSize,
       Duration describeInterval,
-      Duration sweepInterval,
+      Duration listInterval,
       Duration engineGrace,
       Duration minRetryDelay,
       Duration maxRetryDelay,
@@ -59,7 +59,7 @@ public record AgentSettings(
         resendInterval,
         maxBatchSize,
         describeInterval,
-        sweepInterval,
+        listInterval,
         engineGrace,
         minRetryDelay,
         maxRetryDelay,

@@ -41,10 +41,10 @@ public interface ContainerNetworks extends AutoCloseable {
    */
   interface ContainerReporter {
     /** The container was removed, so its address is free. */
-    void removed(String container, String network);
+    void reportRemoved(String container, String network);
 
     /** The container was started, stopped or renamed. */
-    void changed(String container, String network, ObservedContainer observed);
+    void reportChanged(String container, String network, ObservedContainer observed);
   }
 
   void setReporter(ContainerReporter reporter);
@@ -59,7 +59,7 @@ public interface ContainerNetworks extends AutoCloseable {
   void update(NetworkUpdate update);
 
   /** Waits until the managers have sent this node's networks and they are set up, or throws. */
-  default void prepare() {
+  default void prepareForTask() {
     awaitApplied();
   }
 
@@ -88,7 +88,7 @@ public interface ContainerNetworks extends AutoCloseable {
    * repeated their DNS queries, because some keep connecting to an address that DNS no longer
    * returns. Otherwise it waits only briefly, because the service is down in the meantime.
    */
-  void drain(String task, long pid, Duration timeout);
+  void drain(String taskId, long mainPid, Duration timeout);
 
   /**
    * Waits, up to the timeout, until the clients of a task that was reported as unhealthy have

@@ -31,7 +31,7 @@ public final class HostDaemons {
   private static final String MARKER_PREFIX = "seen-by-";
 
   private final NodeId self;
-  private final TmpfsDirectory memory;
+  private final TmpfsDirectory tmpfs;
 
   /**
    * Whether another daemon manages the host's overlay networks, which is the only sign of an older
@@ -39,15 +39,15 @@ public final class HostDaemons {
    */
   private final BooleanSupplier otherHasNetworks;
 
-  public HostDaemons(NodeId self, TmpfsDirectory memory, BooleanSupplier otherHasNetworks) {
+  public HostDaemons(NodeId self, TmpfsDirectory tmpfs, BooleanSupplier otherHasNetworks) {
     this.self = self;
-    this.memory = memory;
+    this.tmpfs = tmpfs;
     this.otherHasNetworks = otherHasNetworks;
   }
 
   /** Holds this node's lock, which marks it as live, until the thread is interrupted. */
   public Void holdLock() throws IOException, InterruptedException {
-    Optional<Path> directory = memory.create(self.value());
+    Optional<Path> directory = tmpfs.create(self.value());
     CountDownLatch never = new CountDownLatch(1);
     while (directory.isPresent()) {
       try (FileChannel file = openLockFile(directory.get())) {
@@ -71,14 +71,14 @@ public final class HostDaemons {
       return true;
     }
     try {
-      Path directory = memory.create(node).orElse(null);
+      Path directory = tmpfs.create(node).orElse(null);
       if (directory == null) {
         return true;
       }
       Path marker = directory.resolve(MARKER_PREFIX + self.value());
       if (!Files.exists(marker) && (otherHasNetworks.getAsBoolean() || isLocked(directory))) {
         Files.write(
-            memory.create(self.value()).orElseThrow().resolve(MARKER_PREFIX + node), new byte[0]);
+            tmpfs.create(self.value()).orElseThrow().resolve(MARKER_PREFIX + node), new byte[0]);
         Files.write(marker, new byte[0]);
       }
       return Files.exists(marker);

@@ -3,7 +3,7 @@ package io.skep.agent.host;
 import static io.skep.model.socket.SocketPaths.same;
 
 import io.skep.model.socket.SocketPaths;
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.Mount;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean default
 
   /** Returns the mounts with sockets redirected. Calls {@code taskSocket} only if it is needed. */
   public List<Mount> redirectMounts(
-      List<Mount> specMounts, SocketLabels labels, Supplier<Path> taskSocket) {
+      List<Mount> specMounts, DockerSocketLabels labels, Supplier<Path> taskSocket) {
     List<Mount> mounts = new ArrayList<>();
     for (Mount mount : specMounts) {
       if (labels.engine()) { // the label asks for the plain Docker Engine

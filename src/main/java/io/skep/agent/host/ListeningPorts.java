@@ -26,7 +26,7 @@ public final class ListeningPorts {
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (Files.exists(tcpTable(pid))
-        && !of(pid).containsAll(ports)
+        && !reachablePorts(pid).containsAll(ports)
         && System.nanoTime() < deadline) {
       Thread.sleep(POLL_INTERVAL);
     }
@@ -37,7 +37,7 @@ public final class ListeningPorts {
   }
 
   /** Returns the ports that can be reached from outside the container. */
-  static Set<Integer> of(long pid) {
+  static Set<Integer> reachablePorts(long pid) {
     Set<Integer> ports = new HashSet<>();
     for (Path table : List.of(tcpTable(pid), tcpTable(pid).resolveSibling("tcp6"))) {
       try {

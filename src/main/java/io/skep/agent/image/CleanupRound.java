@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * are candidates. Methods block.
  */
 record CleanupRound(
-    CleanupSettings settings,
+    ImageCleanupSettings settings,
     NodeImages images,
     ImageStore store,
     CleanupSwarm swarm,
@@ -44,7 +44,7 @@ record CleanupRound(
       return warningIfFull(
           "no image is removed without an answer from the leader: " + e.getMessage());
     } finally {
-      images.ledger().save();
+      images.pulledImages().save();
     }
   }
 
@@ -61,7 +61,7 @@ record CleanupRound(
       return "the image cleanup removes nothing without an answer from the leader: "
           + e.getMessage();
     } finally {
-      images.ledger().save();
+      images.pulledImages().save();
     }
   }
 
@@ -69,9 +69,10 @@ record CleanupRound(
   private Set<String> updateLedger(Instant now) {
     Set<String> inUse = store.inUse();
     store.pinned().stream()
-        .filter(image -> image.isOnlyPinned() && images.ledger().get(image.id()).isEmpty())
-        .forEach(image -> images.ledger().recordPull(image, image.tags().getFirst(), true, now));
-    images.ledger().recordInUse(inUse, now);
+        .filter(image -> image.isOnlyPinned() && images.pulledImages().get(image.id()).isEmpty())
+        .forEach(
+            image -> images.pulledImages().recordPull(image, image.tags().getFirst(), true, now));
+    images.pulledImages().recordInUse(inUse, now);
     return inUse;
   }
 
@@ -94,7 +95,7 @@ record CleanupRound(
                     .filter(each -> each.verdict(Set.of()) == Verdict.REMOVABLE)
                     .map(Candidate::image)
                     .toList(),
-                settings.keep()));
+                settings.keepPerService()));
     String refusal = "";
     Candidate next;
     while ((next = settings.rule().next(disk.get(), requiredBytes, remaining, needed).orElse(null))
@@ -124,7 +125,7 @@ record CleanupRound(
 
   private List<Candidate> candidates(Set<String> parentIds, Set<String> inUse) {
     List<Candidate> all = new ArrayList<>();
-    for (PulledImage pull : images.ledger().all()) {
+    for (PulledImage pull : images.pulledImages().all()) {
       store
           .find(pull.id())
           .ifPresentOrElse(
@@ -132,7 +133,7 @@ record CleanupRound(
                   all.add(
                       new Candidate(
                           pull, image, parentIds.contains(pull.id()), inUse.contains(pull.id()))),
-              () -> images.ledger().forget(pull.id(), pull.pulled()));
+              () -> images.pulledImages().forget(pull.id(), pull.pulled()));
     }
     return all;
   }
@@ -140,20 +141,20 @@ record CleanupRound(
   /** Removes an image; returns false if something has started to need it since it was chosen. */
   private boolean remove(Candidate chosen) throws IOException, InterruptedException {
     LocalImage image = chosen.image();
-    images.gate().beginRemoval(image);
+    images.removalGate().beginRemoval(image);
     try {
-      if (!swarm.neededImageIds(List.of(image), settings.keep()).isEmpty()
-          || !images.gate().claim()
+      if (!swarm.neededImageIds(List.of(image), settings.keepPerService()).isEmpty()
+          || !images.removalGate().claim()
           || !store.find(image.id()).equals(Optional.of(image))
-          || images.ledger().get(image.id()).isEmpty()) {
+          || images.pulledImages().get(image.id()).isEmpty()) {
         return false;
       }
       swarm.removeAndRecord(chosen.pull(), disk.get(), () -> store.remove(image));
-      images.ledger().forget(image.id(), Instant.MAX);
+      images.pulledImages().forget(image.id(), Instant.MAX);
       LOG.info("removed the unused image {}", String.join(", ", chosen.pull().references()));
       return true;
     } finally {
-      images.gate().endRemoval();
+      images.removalGate().endRemoval();
     }
   }
 }

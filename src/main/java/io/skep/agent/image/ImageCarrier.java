@@ -2,8 +2,8 @@ package io.skep.agent.image;
 
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.ImageExchange;
+import io.skep.agent.engine.ImageExchange.ImageSource;
 import io.skep.agent.engine.ImageExchange.Layer;
-import io.skep.agent.engine.ImageExchange.Source;
 import io.skep.agent.engine.InsufficientSpaceException;
 import io.skep.agent.transfer.Carrier;
 import io.skep.agent.transfer.Link;
@@ -60,11 +60,11 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
   }
 
   @Override
-  public Class<ImageCargo> kind() {
+  public Class<ImageCargo> cargoType() {
     return ImageCargo.class;
   }
 
-  private ImageExchange exchange() throws IOException {
+  private ImageExchange imageExchange() throws IOException {
     return engine.imageExchange().orElseThrow(() -> new IOException("its engine keeps no images"));
   }
 
@@ -79,7 +79,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     DataOutputStream out = new DataOutputStream(link.out());
     DataInputStream in = new DataInputStream(link.in());
     boolean forceExport = failedImages.contains(image);
-    Source source = exchange().open(image, forceExport);
+    ImageSource source = imageExchange().open(image, forceExport);
     List<Layer> layers = source.layers();
     writeOffer(source.config(), layers, out);
     Set<Layer> requested = new LinkedHashSet<>();
@@ -173,7 +173,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
     String cleanupMessage = "";
     while (true) {
       try {
-        return exchange().load(image, config, layers);
+        return imageExchange().load(image, config, layers);
       } catch (InsufficientSpaceException e) {
         if (e.requiredBytes() <= requestedBytes) {
           throw new InsufficientSpaceException(

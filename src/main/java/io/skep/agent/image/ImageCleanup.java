@@ -29,7 +29,7 @@ public final class ImageCleanup implements AutoCloseable {
 
   private static final Duration RECONNECT_DELAY = Duration.ofSeconds(5);
 
-  private final CleanupSettings settings;
+  private final ImageCleanupSettings settings;
   private final NodeImages images;
   private final ImageStore store;
   private final CleanupSwarm swarm; // the cleanup's queries and reports to the managers
@@ -45,7 +45,7 @@ public final class ImageCleanup implements AutoCloseable {
 
   /** Starts the background threads; the first round runs after one interval. */
   public ImageCleanup(
-      CleanupSettings settings,
+      ImageCleanupSettings settings,
       NodeImages images,
       ImageStore store,
       CleanupSwarm swarm,
@@ -57,8 +57,8 @@ public final class ImageCleanup implements AutoCloseable {
     this.clock = clock;
     images.setImageAddedListener(wakeUp::release);
     images.setReclaimer(this::freeSpace);
-    var _ = calls.runUnbounded(this::watchImageEvents);
-    var _ = calls.runUnbounded(this::runRounds);
+    var _ = calls.runWithoutLimits(this::watchImageEvents);
+    var _ = calls.runWithoutLimits(this::runRounds);
   }
 
   /** Returns why the last round failed or left the disk full, for {@code skep health}. */
@@ -118,8 +118,8 @@ public final class ImageCleanup implements AutoCloseable {
       try {
         store.watch(
             (id, time) -> {
-              images.ledger().forget(id, time);
-              images.ledger().save();
+              images.pulledImages().forget(id, time);
+              images.pulledImages().save();
             });
       } catch (EngineException e) {
         LOG.debug("the events of images have ended: {}", e.message());

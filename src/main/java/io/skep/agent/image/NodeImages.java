@@ -32,7 +32,7 @@ public final class NodeImages {
   private final Optional<ImageStore> store;
   private final PullLedger ledger;
   private final InstantSource clock;
-  private final RemovalGate gate = new RemovalGate(); // keeps removals from racing with uses
+  private final RemovalGate removalGate = new RemovalGate(); // keeps removals from racing with uses
   private volatile Runnable onImageAdded = () -> {};
   private volatile SpaceReclaimer reclaimer = _ -> CLEANUP_OFF_MESSAGE;
 
@@ -49,7 +49,7 @@ public final class NodeImages {
 
   /** Must be called before the agent looks for an image, or creates a container from it. */
   public void beforeUse(String reference) {
-    gate.requestUse(reference);
+    removalGate.requestUse(reference);
     ledger.recordUse(reference, clock.instant());
   }
 
@@ -60,18 +60,19 @@ public final class NodeImages {
    * removal may have freed space, or the pulled name may have resolved to the removed image.
    */
   public void pull(String reference, Runnable pull) {
-    gate.requestUse(reference);
+    removalGate.requestUse(reference);
     if (store.isEmpty()) {
       pull.run();
       return;
     }
-    long removals = gate.awaitRemovalCount();
+    long removals = removalGate.awaitAndCountRemovals();
     try {
-      if (pullOrCleanUp(store.get(), reference, pull) || gate.awaitRemovalCount() == removals) {
+      if (pullOrCleanUp(store.get(), reference, pull)
+          || removalGate.awaitAndCountRemovals() == removals) {
         return;
       }
     } catch (EngineException e) {
-      if (e.isTemporary() || gate.awaitRemovalCount() == removals) {
+      if (e.isTemporary() || removalGate.awaitAndCountRemovals() == removals) {
         throw e;
       }
     }
@@ -93,7 +94,7 @@ public final class NodeImages {
   private boolean pullAndRecord(ImageStore images, String reference, Runnable pull) {
     Optional<Set<String>> before = emptyIfRefused(() -> Optional.of(syncLedger(images, reference)));
     pull.run();
-    gate.awaitRemovalCount();
+    removalGate.awaitAndCountRemovals();
     Optional<LocalImage> after = emptyIfRefused(() -> images.find(reference));
     if (before.isPresent() && after.isPresent()) {
       boolean isNew = !before.get().contains(after.get().id());
@@ -116,7 +117,9 @@ public final class NodeImages {
     Optional<LocalImage> named = recorded.isEmpty() ? Optional.empty() : images.find(reference);
     for (PulledImage each : recorded) {
       if (!ids.contains(each.id())
-          || named.filter(it -> it.id().equals(each.id()) && !each.accountsFor(it)).isPresent()) {
+          || named
+              .filter(it -> it.id().equals(each.id()) && !each.coversAllTagsOf(it))
+              .isPresent()) {
         ledger.forget(each.id(), each.pulled());
       }
     }
@@ -157,11 +160,11 @@ public final class NodeImages {
     onImageAdded = listener;
   }
 
-  PullLedger ledger() {
+  PullLedger pulledImages() {
     return ledger;
   }
 
-  RemovalGate gate() {
-    return gate;
+  RemovalGate removalGate() {
+    return removalGate;
   }
 }

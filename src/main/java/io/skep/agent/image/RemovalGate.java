@@ -45,7 +45,7 @@ final class RemovalGate {
   }
 
   /** Waits for any running removal, and returns the number of removals so far. */
-  synchronized long awaitRemovalCount() {
+  synchronized long awaitAndCountRemovals() {
     long seen = claimCount;
     while (claimed && claimCount == seen) {
       awaitChange();

@@ -22,8 +22,8 @@ final class StallWatchdog implements AutoCloseable {
     watchdogThread = Thread.ofVirtual().name("image-stall").start(this::watch);
   }
 
-  void resetTimeout(Duration time) {
-    deadlineNanos = System.nanoTime() + time.toNanos();
+  void resetTimeout(Duration timeout) {
+    deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
   /** Disables the deadline, for a step that does not wait for the engine. */

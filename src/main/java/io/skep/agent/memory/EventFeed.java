@@ -28,7 +28,7 @@ final class EventFeed {
   }
 
   /** Passes events to the watcher until the connection breaks, and then throws. */
-  void follow(LinkedBlockingQueue<Optional<EngineEvent>> events, EngineWatcher watcher) {
+  void deliver(LinkedBlockingQueue<Optional<EngineEvent>> events, EngineWatcher watcher) {
     try {
       watcher.connected();
       Optional<EngineEvent> event = events.take();

@@ -69,11 +69,11 @@ public final class InMemoryEngine implements Engine {
   }
 
   /** Returns the containers that mount a volume, running or not. */
-  public List<VolumeSurvey.User> users(String volume) {
+  public List<VolumeSurvey.User> volumeUsers(String volume) {
     return call(
         Operation.LIST,
         volume,
-        () -> containers.values().stream().flatMap(it -> it.user(volume).stream()).toList());
+        () -> containers.values().stream().flatMap(it -> it.asUserOf(volume).stream()).toList());
   }
 
   /** Describes a container as a writer of volumes: its labels and the program in its spec. */
@@ -106,7 +106,7 @@ public final class InMemoryEngine implements Engine {
     if (killContainers) {
       containers.values().stream()
           .filter(each -> each.phase == Phase.RUNNING)
-          .forEach(each -> each.endWithEngine(137));
+          .forEach(each -> each.endByEngineStop(137));
     }
     feed.disconnectAll();
   }
@@ -141,7 +141,7 @@ public final class InMemoryEngine implements Engine {
             });
   }
 
-  public synchronized void write(String name, boolean stderr, byte[] line) {
+  public synchronized void writeOutput(String name, boolean stderr, byte[] line) {
     find(name).ifPresent(container -> container.write(stderr, line));
   }
 
@@ -253,7 +253,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public Optional<Ending> ending(String container) {
+  public Optional<Ending> terminationCause(String container) {
     return call(Operation.INSPECT, container, () -> find(container).map(each -> each.ending));
   }
 
@@ -316,12 +316,12 @@ public final class InMemoryEngine implements Engine {
                 sink.accept(
                     line.stderr(),
                     clock.instant(),
-                    request.details() ? line.detailed() : line.data()));
+                    request.details() ? line.withDetails() : line.data()));
   }
 
   @Override
   public void watch(EngineWatcher watcher) {
-    feed.follow(call(Operation.LIST, "", feed::subscribe), watcher);
+    feed.deliver(call(Operation.LIST, "", feed::subscribe), watcher);
   }
 
   @Override

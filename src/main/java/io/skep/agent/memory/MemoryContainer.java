@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class MemoryContainer {
   record Line(boolean stderr, byte[] data) {
     /** Returns the line as {@code docker logs --details} shows it, with no attributes. */
-    byte[] detailed() {
+    byte[] withDetails() {
       byte[] detailed = new byte[data.length + 1];
       detailed[0] = ' ';
       System.arraycopy(data, 0, detailed, 1, data.length);
@@ -81,7 +81,7 @@ final class MemoryContainer {
   }
 
   /** Ends the container as an engine shutdown would. */
-  void endWithEngine(long code) {
+  void endByEngineStop(long code) {
     end(code);
     ending = Ending.of(Ending.Kind.ENGINE_STOPPED);
   }
@@ -117,7 +117,7 @@ final class MemoryContainer {
   }
 
   Map<String, String> labels() {
-    return TaskLabels.current(name, request.labels());
+    return TaskLabels.withCurrentTask(name, request.labels());
   }
 
   boolean hasLabels(Map<String, @Nullable String> labels) {
@@ -144,7 +144,7 @@ final class MemoryContainer {
   }
 
   /** Returns empty if this container does not mount the volume. */
-  Optional<VolumeSurvey.User> user(String volume) {
+  Optional<VolumeSurvey.User> asUserOf(String volume) {
     String task = labels().getOrDefault(TaskLabels.TASK_ID, "");
     boolean writes = summary().writableVolumes().contains(volume);
     return Objects.requireNonNullElse(request.spec().mounts(), List.<Mount>of()).stream()

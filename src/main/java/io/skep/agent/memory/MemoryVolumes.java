@@ -52,7 +52,7 @@ final class MemoryVolumes implements VolumeStore {
 
   @Override
   public void removeIfUnused(String name) {
-    if (engine.users(name).isEmpty()) {
+    if (engine.volumeUsers(name).isEmpty()) {
       remove(name);
     }
   }
@@ -70,7 +70,7 @@ final class MemoryVolumes implements VolumeStore {
   @Override
   public Map<String, List<VolumeSurvey.User>> users(List<String> names) {
     Map<String, List<VolumeSurvey.User>> all = new HashMap<>();
-    names.forEach(name -> all.put(name, engine.users(name)));
+    names.forEach(name -> all.put(name, engine.volumeUsers(name)));
     return all;
   }
 

@@ -20,7 +20,7 @@ record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
   // With the ID below, identifies the backup volume.
   private static final String PARKED_KIND = "kept";
-  private static final String PARKED_TOKEN = "adopted";
+  private static final String OPERATION_ID = "adopted";
 
   /** Returns the volumes with generated names, except those claimed by a move to another node. */
   static List<String> anonymousNames(List<ExpectedVolume> expected) {
@@ -33,16 +33,16 @@ record AdoptedVolumes(HostVolumes host) {
 
   /** Makes a volume a named one, or finishes that after a crash. Returns whether it is named. */
   boolean convertToNamed(String name) throws IOException {
-    Path idFile = host.volumesRoot().resolve(name).resolve(VolumeFiles.MARK_FILE);
+    Path idFile = host.volumesRoot().resolve(name).resolve(VolumeFiles.MARKER_FILE);
     byte[] id = null; // Skep's ID for the volume, which must survive the re-creation.
     if (host.find(name).filter(it -> it.labels().containsKey(ANONYMOUS_LABEL)).isPresent()
-        && host.users(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
+        && host.containersUsing(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
       id = Files.exists(idFile) ? Files.readAllBytes(idFile) : null;
-      host.setAside(name, PARKED_KIND, PARKED_TOKEN);
+      host.moveToBackup(name, PARKED_KIND, OPERATION_ID);
     }
-    Optional<String> parked = host.latestBackup(name, PARKED_KIND, PARKED_TOKEN);
+    Optional<String> parked = host.latestBackup(name, PARKED_KIND, OPERATION_ID);
     if (parked.isPresent() && host.isEmpty(name)) {
-      host.restore(parked.get(), name, PARKED_TOKEN);
+      host.restore(parked.get(), name, OPERATION_ID);
       if (id != null) {
         AtomicFile.replace(idFile, id, AtomicFile.PRIVATE);
       }

@@ -80,7 +80,7 @@ final class Arrivals {
           receiveTree(staging, name, link, compareOnly);
         } else if (!compareOnly) {
           // An empty directory stands for a volume that the sender does not have.
-          Trees.delete(staging.pool(name));
+          Trees.delete(staging.hardLinkDirectory(name));
           Trees.delete(staging.copyDirectory(name));
           Directories.sync(
               Directories.parent(Files.createDirectories(staging.copyDirectory(name))));
@@ -127,10 +127,10 @@ final class Arrivals {
     Path scratch = ledger.folder();
     TreeReceiver receiver =
         receivers
-            .computeIfAbsent(staging.move(), _ -> new HashMap<>())
+            .computeIfAbsent(staging.moveId(), _ -> new HashMap<>())
             .computeIfAbsent(
                 staging.copyDirectory(name),
-                copy -> new TreeReceiver(copy, staging.pool(name), scratch));
+                copy -> new TreeReceiver(copy, staging.hardLinkDirectory(name), scratch));
     if (compareOnly) {
       receiver.compare(link.in(), link.out());
     } else {
@@ -184,10 +184,10 @@ final class Arrivals {
       throw new StepRefusedException(
           "a later move has brought the volume " + name + " to this node");
     }
-    host.requireNoRunning(List.of(name), _ -> true);
-    Trees.delete(staging.pool(name));
+    host.requireNotInUse(List.of(name), _ -> true);
+    Trees.delete(staging.hardLinkDirectory(name));
     // Renames the existing volume to a backup.
-    Optional<String> backup = host.setAside(name, "replaced", order.move());
+    Optional<String> backup = host.moveToBackup(name, "replaced", order.move());
     ledger.recordArrival(name, new Arrival(order.move(), order.version()));
     movedAway.forget(host.volumesRoot(), name);
     Map<String, String> labels = state.labels().get(name);
@@ -195,7 +195,7 @@ final class Arrivals {
       Files.delete(staging.copyDirectory(name));
     } else {
       host.create(name, Map.of(), labels);
-      host.fill(name, staging.copyDirectory(name));
+      host.moveIntoVolume(name, staging.copyDirectory(name));
     }
     return backup;
   }
@@ -218,8 +218,8 @@ final class Arrivals {
         if (each.getValue().version() > order.version()) {
           throw new StepRefusedException("a later event has given the copies their names");
         }
-        host.requireNoRunning(List.of(name), _ -> true);
-        host.setAside(name, "abandoned", order.move())
+        host.requireNotInUse(List.of(name), _ -> true);
+        host.moveToBackup(name, "abandoned", order.move())
             .ifPresent(backup -> backups.put(name, backup));
       }
     }

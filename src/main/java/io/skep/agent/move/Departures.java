@@ -83,7 +83,7 @@ final class Departures {
   private static void requireNoWriterInFinalPass(HostVolumes host, VolumeCargo cargo)
       throws IOException {
     if (cargo.last()) {
-      host.requireNoRunning(cargo.volumes(), VolumeSurvey.User::writable);
+      host.requireNotInUse(cargo.volumes(), VolumeSurvey.User::writable);
     }
   }
 
@@ -162,11 +162,11 @@ final class Departures {
     Map<String, String> names = new TreeMap<>();
     for (String name : order.volumes()) {
       if (!ledger.hasArrivedAfter(name, order.version())) {
-        host.requireNoRunning(List.of(name), VolumeSurvey.User::writable);
+        host.requireNotInUse(List.of(name), VolumeSurvey.User::writable);
         if (!host.isEmpty(name)) {
           files.movedVolumes().recordMove(host.volumesRoot(), name, order.to());
         }
-        host.setAside(name, "moved", order.move()).ifPresent(backup -> names.put(name, backup));
+        host.moveToBackup(name, "moved", order.move()).ifPresent(backup -> names.put(name, backup));
       }
     }
     ledger.recordResult(order.move(), new MoveLedger.End(MoveLedger.Outcome.SET_ASIDE, names));

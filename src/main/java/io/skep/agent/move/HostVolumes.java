@@ -56,10 +56,10 @@ final class HostVolumes {
   }
 
   /** Rejects a move ID or volume names that could escape the engine's volume directory. */
-  static void requireValid(String move, List<String> names) throws StepRefusedException {
-    if (!move.matches("[a-zA-Z0-9]{1,64}")) {
+  static void requireValid(String moveId, List<String> names) throws StepRefusedException {
+    if (!moveId.matches("[a-zA-Z0-9]{1,64}")) {
       throw new StepRefusedException(
-          "move: " + PlainText.quoted(move) + " (expected: 1 to 64 letters and digits)");
+          "move: " + PlainText.quoted(moveId) + " (expected: 1 to 64 letters and digits)");
     }
     if (names.size() > MAX_VOLUMES) {
       throw new StepRefusedException(
@@ -85,7 +85,7 @@ final class HostVolumes {
     return volumesRoot.resolve(name).resolve(DATA_DIRECTORY);
   }
 
-  /** Whether the volume's data directory exists; a crash in {@link #setAside} can lose it. */
+  /** Whether the volume's data directory exists; a crash in {@link #moveToBackup} can lose it. */
   boolean hasDirectory(String name) {
     return !Files.notExists(dataDirectory(name), LinkOption.NOFOLLOW_LINKS);
   }
@@ -120,13 +120,12 @@ final class HostVolumes {
         });
   }
 
-  Map<String, List<VolumeSurvey.User>> users(List<String> names) throws IOException {
+  Map<String, List<VolumeSurvey.User>> containersUsing(List<String> names) throws IOException {
     return call(() -> engine.volumes().users(names));
   }
 
-  void requireNoRunning(List<String> names, Predicate<VolumeSurvey.User> filter)
-      throws IOException {
-    for (Map.Entry<String, List<VolumeSurvey.User>> volume : users(names).entrySet()) {
+  void requireNotInUse(List<String> names, Predicate<VolumeSurvey.User> filter) throws IOException {
+    for (Map.Entry<String, List<VolumeSurvey.User>> volume : containersUsing(names).entrySet()) {
       for (VolumeSurvey.User user : volume.getValue()) {
         if (user.running() && filter.test(user)) {
           throw new IOException(
@@ -174,35 +173,35 @@ final class HostVolumes {
    * if containers still refer to it. The backup gets none of the original's labels, so that no tool
    * mistakes it for the original. Returns the latest backup's name, possibly from an earlier call.
    */
-  Optional<String> setAside(String name, String kind, String move) throws IOException {
+  Optional<String> moveToBackup(String name, String kind, String moveId) throws IOException {
     if (findMovable(name).isPresent()) {
       if (!isEmpty(name)) {
-        createBackup(name, kind, move, dataDirectory(name));
+        createBackup(name, kind, moveId, dataDirectory(name));
       }
       ensureDataDirectory(name);
       removeIfUnused(name);
     }
-    return latestBackup(name, kind, move);
+    return latestBackup(name, kind, moveId);
   }
 
   /** Moves a directory into a new backup volume for {@code name}; returns the backup's name. */
-  String createBackup(String name, String kind, String move, Path directory) throws IOException {
-    String backup = backupName(name, kind, move, countBackups(name, kind, move) + 1);
-    create(backup, Map.of(), Map.of(MOVE_LABEL, move, KIND_LABEL, kind, ORIGINAL_LABEL, name));
+  String createBackup(String name, String kind, String moveId, Path directory) throws IOException {
+    String backup = backupName(name, kind, moveId, countBackups(name, kind, moveId) + 1);
+    create(backup, Map.of(), Map.of(MOVE_LABEL, moveId, KIND_LABEL, kind, ORIGINAL_LABEL, name));
     findMovable(backup);
-    fill(backup, directory);
+    moveIntoVolume(backup, directory);
     return backup;
   }
 
   /** Moves a backup's files back into a volume; returns the backup of what they replace. */
-  Optional<String> restore(String source, String name, String token) throws IOException {
+  Optional<String> restore(String source, String name, String operationId) throws IOException {
     if (findMovable(source).isEmpty() || isEmpty(source)) {
       throw new StepRefusedException("volume " + source + " is missing or empty");
     }
-    requireNoRunning(List.of(source, name), _ -> true);
-    Optional<String> backup = setAside(name, "replaced", token);
+    requireNotInUse(List.of(source, name), _ -> true);
+    Optional<String> backup = moveToBackup(name, "replaced", operationId);
     create(name, Map.of(), Map.of());
-    fill(name, dataDirectory(source));
+    moveIntoVolume(name, dataDirectory(source));
     ensureDataDirectory(source);
     removeIfUnused(source);
     return backup;
@@ -210,7 +209,7 @@ final class HostVolumes {
 
   /** Removes a volume with its files, and the stopped task containers that still refer to it. */
   void remove(String name) throws IOException {
-    List<VolumeSurvey.User> users = users(List.of(name)).getOrDefault(name, List.of());
+    List<VolumeSurvey.User> users = containersUsing(List.of(name)).getOrDefault(name, List.of());
     for (VolumeSurvey.User user : users) {
       if (user.running() || user.task().isEmpty()) {
         throw new StepRefusedException(
@@ -229,29 +228,29 @@ final class HostVolumes {
   }
 
   /** Returns the name of this move's latest backup of the volume, without changing anything. */
-  Optional<String> latestBackup(String name, String kind, String move) throws IOException {
-    int count = countBackups(name, kind, move);
-    return count == 0 ? Optional.empty() : Optional.of(backupName(name, kind, move, count));
+  Optional<String> latestBackup(String name, String kind, String moveId) throws IOException {
+    int count = countBackups(name, kind, moveId);
+    return count == 0 ? Optional.empty() : Optional.of(backupName(name, kind, moveId, count));
   }
 
   /** Counts the backups. There are several if the volume got new files before a retry. */
-  private int countBackups(String name, String kind, String move) throws IOException {
+  private int countBackups(String name, String kind, String moveId) throws IOException {
     int count = 0;
-    while (!isEmpty(backupName(name, kind, move, count + 1))) {
+    while (!isEmpty(backupName(name, kind, moveId, count + 1))) {
       count++;
     }
     return count;
   }
 
-  private static String backupName(String name, String kind, String move, int number) {
-    String suffix = "." + kind + "-" + move + (number > 1 ? "-" + number : "");
+  private static String backupName(String name, String kind, String moveId, int number) {
+    String suffix = "." + kind + "-" + moveId + (number > 1 ? "-" + number : "");
     return name.substring(
             0, Math.min(name.length(), LocalVolumes.MAX_NAME_LENGTH - suffix.length()))
         + suffix;
   }
 
   /** Atomically moves a directory into place as a volume's data. Fails if the volume has files. */
-  void fill(String name, Path directory) throws IOException {
+  void moveIntoVolume(String name, Path directory) throws IOException {
     Directories.sync(volumesRoot);
     Directories.move(directory, dataDirectory(name));
   }

@@ -22,7 +22,7 @@ import java.util.Optional;
  * can see and remove the remains of a lost move. The volume has driver options, because {@code
  * docker volume prune} skips such volumes.
  */
-record Staging(HostVolumes host, String move) {
+record Staging(HostVolumes host, String moveId) {
   private static final Map<String, String> UNMOUNTABLE_OPTIONS =
       Map.of("type", "none", "o", "bind", "device", "/dev/null/skep-incoming");
 
@@ -49,7 +49,7 @@ record Staging(HostVolumes host, String move) {
   }
 
   private String volumeName() {
-    return "skep-incoming-" + move;
+    return "skep-incoming-" + moveId;
   }
 
   private Path folder() {
@@ -60,7 +60,7 @@ record Staging(HostVolumes host, String move) {
     host.create(
         volumeName(),
         UNMOUNTABLE_OPTIONS,
-        Map.of(HostVolumes.MOVE_LABEL, move, HostVolumes.KIND_LABEL, "incoming"));
+        Map.of(HostVolumes.MOVE_LABEL, moveId, HostVolumes.KIND_LABEL, "incoming"));
     if (!Files.isDirectory(folder())) {
       Files.createDirectory(
           folder(),
@@ -78,7 +78,7 @@ record Staging(HostVolumes host, String move) {
   }
 
   /** Where the receiver keeps extra hard links to a copy's files, to reuse them after a rename. */
-  Path pool(String volume) {
+  Path hardLinkDirectory(String volume) {
     return folder().resolve("pools").resolve(volume);
   }
 

@@ -20,7 +20,7 @@ final class Surveys {
   private Surveys() {}
 
   static VolumeSurvey of(HostVolumes host, SurveyVolumes request) throws IOException {
-    Map<String, List<VolumeSurvey.User>> users = host.users(request.volumes());
+    Map<String, List<VolumeSurvey.User>> users = host.containersUsing(request.volumes());
     List<VolumeSurvey.Volume> volumes = new ArrayList<>();
     for (String name : request.volumes()) {
       volumes.add(inspect(host, name, request.sizes(), users.getOrDefault(name, List.of())));

@@ -43,7 +43,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
 
   private final Engine engine;
   private final EngineCalls calls;
-  private final ExpectedVolumeStore data;
+  private final ExpectedVolumeStore expectedVolumes;
   private final Departures departures; // the sending side
   private final Arrivals arrivals; // the receiving side
   private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
@@ -62,18 +62,18 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     this.engine = engine;
     this.calls = calls;
     MoveLedger ledger = new MoveLedger(folder.resolve("ledger.json"));
-    this.data = new ExpectedVolumeStore(engine, Directories.parent(folder));
-    this.departures = new Departures(ledger, data.files());
-    this.arrivals = new Arrivals(ledger, data.files().movedVolumes());
+    this.expectedVolumes = new ExpectedVolumeStore(engine, Directories.parent(folder));
+    this.departures = new Departures(ledger, expectedVolumes.files());
+    this.arrivals = new Arrivals(ledger, expectedVolumes.files().movedVolumes());
   }
 
   /** Returns the state of the volumes on this node that the swarm keeps records of. */
-  public ExpectedVolumeStore data() {
-    return data;
+  public ExpectedVolumeStore expectedVolumes() {
+    return expectedVolumes;
   }
 
   @Override
-  public Class<VolumeCargo> kind() {
+  public Class<VolumeCargo> cargoType() {
     return VolumeCargo.class;
   }
 
@@ -210,7 +210,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private Map<String, String> restore(HostVolumes host, RestoreCopy request) throws IOException {
     synchronized (renameLock) {
       Optional<String> backup = host.restore(request.copy(), request.volume(), request.token());
-      data.files().movedVolumes().forget(host.volumesRoot(), request.volume());
+      expectedVolumes.files().movedVolumes().forget(host.volumesRoot(), request.volume());
       return backup.map(name -> Map.of(request.volume(), name)).orElse(Map.of());
     }
   }

@@ -48,7 +48,7 @@ public final class LinkChanges {
     }
 
     private NetlinkRequest writeTo(NetlinkRequest request) {
-      request.attribute(Links.IFLA_IFNAME, name).mac(Links.IFLA_ADDRESS, mac);
+      request.attribute(Links.IFLA_IFNAME, name).macAttribute(Links.IFLA_ADDRESS, mac);
       if (mtu != 0) {
         request.attribute(Links.IFLA_MTU, mtu);
       }
@@ -90,7 +90,7 @@ public final class LinkChanges {
   }
 
   /** Creates a VXLAN device with learning off, which sends from the namespace of the socket. */
-  public static NetlinkRequest addVxlan(NewLink device, Links.Vxlan vxlan, boolean proxy) {
+  public static NetlinkRequest addVxlan(NewLink device, Links.Vxlan vxlan, boolean proxyArp) {
     return add(
         device,
         "vxlan",
@@ -102,7 +102,7 @@ public final class LinkChanges {
               .attribute(IFLA_VXLAN_PORT_RANGE, SOURCE_PORTS)
               .attribute(IFLA_VXLAN_TTL, new byte[] {64})
               .attribute(IFLA_VXLAN_LEARNING, OFF)
-              .attribute(IFLA_VXLAN_PROXY, proxy ? ON : OFF);
+              .attribute(IFLA_VXLAN_PROXY, proxyArp ? ON : OFF);
           if (!vxlan.local().isEmpty()) {
             Address local = Address.of(vxlan.local());
             data.attribute(
@@ -120,7 +120,7 @@ public final class LinkChanges {
   }
 
   private static byte[] ifinfomsg(int device, int flags, int changeMask) {
-    return NetlinkRequest.header(Links.IFINFOMSG_BYTES)
+    return NetlinkRequest.newStruct(Links.IFINFOMSG_BYTES)
         .putInt(IFI_INDEX_OFFSET, device)
         .putInt(IFI_FLAGS_OFFSET, flags)
         .putInt(IFI_CHANGE_OFFSET, changeMask)
@@ -144,7 +144,7 @@ public final class LinkChanges {
   }
 
   public static NetlinkRequest setMac(int device, String mac) {
-    return set(device, 0).mac(Links.IFLA_ADDRESS, mac);
+    return set(device, 0).macAttribute(Links.IFLA_ADDRESS, mac);
   }
 
   public static NetlinkRequest setAlias(int device, String alias) {
@@ -198,7 +198,7 @@ public final class LinkChanges {
   private static NetlinkRequest addressRequest(
       int type, int flags, int device, Address address, byte scope) {
     ByteBuffer header =
-        NetlinkRequest.header(Links.IFADDRMSG_BYTES)
+        NetlinkRequest.newStruct(Links.IFADDRMSG_BYTES)
             .put(address.family())
             .put((byte) address.prefixLength())
             .put(address.isIpv6() ? IFA_F_NODAD : 0)

@@ -38,7 +38,7 @@ public record Neighbour(Table table, int device, String mac, String address) imp
 
   public enum Table {
     /** The table of ARP and IPv6 neighbour discovery ({@code ip neighbour}). */
-    ADDRESSES(NUD_PERMANENT, 0),
+    ARP_ND(NUD_PERMANENT, 0),
     /** The FDB of a VXLAN device, which maps MAC addresses to remote hosts. */
     VXLAN(NUD_PERMANENT | NUD_NOARP, NTF_SELF),
     /** The FDB of the device's bridge. Entries are sticky, so no other port can take a MAC. */
@@ -57,7 +57,7 @@ public record Neighbour(Table table, int device, String mac, String address) imp
   public static List<Neighbour> read(Netlink kernel, Set<Integer> devices) throws IOException {
     List<Neighbour> all = new ArrayList<>();
     for (byte family : devices.isEmpty() ? new byte[0] : new byte[] {AF_UNSPEC, AF_BRIDGE}) {
-      byte[] header = NetlinkRequest.header(NDMSG_BYTES).put(family).array();
+      byte[] header = NetlinkRequest.newStruct(NDMSG_BYTES).put(family).array();
       all.addAll(
           kernel.list(
               new NetlinkRequest().message(RTM_GETNEIGH, NetlinkRequest.NLM_F_DUMP, header),
@@ -74,11 +74,11 @@ public record Neighbour(Table table, int device, String mac, String address) imp
     NetlinkAttributes destination = attributes.get(NDA_DST);
     Table table =
         body.get(NDM_FAMILY_OFFSET) != AF_BRIDGE
-            ? Table.ADDRESSES
+            ? Table.ARP_ND
             : destination.isEmpty() ? Table.BRIDGE : Table.VXLAN;
     boolean permanent =
         switch (table) {
-          case ADDRESSES -> (body.getShort(NDM_STATE_OFFSET) & NUD_PERMANENT) != 0;
+          case ARP_ND -> (body.getShort(NDM_STATE_OFFSET) & NUD_PERMANENT) != 0;
           case VXLAN -> true;
           case BRIDGE -> (body.get(NDM_FLAGS_OFFSET) & NTF_STICKY) != 0;
         };
@@ -96,22 +96,23 @@ public record Neighbour(Table table, int device, String mac, String address) imp
 
   @Override
   public NetlinkRequest deleteRequest() {
-    return request(RTM_DELNEIGH, 0, table == Table.ADDRESSES);
+    return request(RTM_DELNEIGH, 0, table == Table.ARP_ND);
   }
 
   private NetlinkRequest request(int type, int flags, boolean withAddress) {
     ByteBuffer header =
-        NetlinkRequest.header(NDMSG_BYTES)
-            .put(table == Table.ADDRESSES ? Address.of(address).family() : AF_BRIDGE)
+        NetlinkRequest.newStruct(NDMSG_BYTES)
+            .put(table == Table.ARP_ND ? Address.of(address).family() : AF_BRIDGE)
             .putInt(NDM_IFINDEX_OFFSET, device)
             .putShort(NDM_STATE_OFFSET, (short) table.state)
             .put(NDM_FLAGS_OFFSET, (byte) table.flags);
-    NetlinkRequest request = new NetlinkRequest().message(type, flags, header).mac(NDA_LLADDR, mac);
+    NetlinkRequest request =
+        new NetlinkRequest().message(type, flags, header).macAttribute(NDA_LLADDR, mac);
     return withAddress ? request.attribute(NDA_DST, InetAddress.ofLiteral(address)) : request;
   }
 
   @Override
   public List<?> key() {
-    return List.of(table, device, table == Table.ADDRESSES ? address : mac);
+    return List.of(table, device, table == Table.ARP_ND ? address : mac);
   }
 }

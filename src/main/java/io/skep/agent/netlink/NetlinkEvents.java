@@ -129,7 +129,7 @@ public final class NetlinkEvents implements Closeable {
   private static Netlink subscribe(int protocol, int groups) throws IOException {
     Netlink socket = Netlink.open(0, protocol); // 0: this thread's namespace
     byte[] address =
-        NetlinkRequest.header(SOCKADDR_NL_BYTES)
+        NetlinkRequest.newStruct(SOCKADDR_NL_BYTES)
             .putShort((short) Netlink.AF_NETLINK)
             .putInt(NL_GROUPS_OFFSET, groups)
             .array();

@@ -37,7 +37,7 @@ public final class NetlinkRequest {
     return updateLength();
   }
 
-  /** Begins the next message, with a header that was built by {@link #header}. */
+  /** Begins the next message, with a header that was built by {@link #newStruct}. */
   NetlinkRequest message(int type, int flags, ByteBuffer header) {
     byte[] headerBytes = new byte[header.capacity()];
     header.get(0, headerBytes);
@@ -57,7 +57,7 @@ public final class NetlinkRequest {
 
   /** Adds a 32-bit attribute in native byte order. */
   NetlinkRequest attribute(int type, int number) {
-    return attribute(type, header(Integer.BYTES).putInt(number).array());
+    return attribute(type, newStruct(Integer.BYTES).putInt(number).array());
   }
 
   NetlinkRequest attribute(int type, InetAddress address) {
@@ -65,7 +65,7 @@ public final class NetlinkRequest {
   }
 
   /** Adds a MAC address attribute, unless the address is empty. */
-  NetlinkRequest mac(int type, String mac) {
+  NetlinkRequest macAttribute(int type, String mac) {
     return mac.isEmpty() ? this : attribute(type, HexFormat.ofDelimiter(":").parseHex(mac));
   }
 
@@ -77,7 +77,7 @@ public final class NetlinkRequest {
   }
 
   /** Returns a zeroed buffer in native byte order, for building a struct. */
-  static ByteBuffer header(int size) {
+  static ByteBuffer newStruct(int size) {
     return ByteBuffer.allocate(size).order(ByteOrder.nativeOrder());
   }
 

@@ -96,7 +96,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
    */
   public static Optional<Route> lookUp(Netlink kernel, Address from, int inputDevice, Address to)
       throws IOException {
-    ByteBuffer header = NetlinkRequest.header(RTMSG_BYTES).put(to.family());
+    ByteBuffer header = NetlinkRequest.newStruct(RTMSG_BYTES).put(to.family());
     header
         .put((byte) to.prefixLength())
         .put((byte) from.prefixLength())
@@ -166,7 +166,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
   }
 
   private ByteBuffer rtmsg(byte scope) {
-    return NetlinkRequest.header(RTMSG_BYTES)
+    return NetlinkRequest.newStruct(RTMSG_BYTES)
         .put(to.family())
         .put((byte) to.prefixLength())
         .put(RTM_SCOPE_OFFSET, scope)

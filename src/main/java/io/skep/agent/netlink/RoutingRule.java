@@ -124,7 +124,7 @@ public record RoutingRule(
 
   private NetlinkRequest request(int type, int flags) {
     ByteBuffer header =
-        NetlinkRequest.header(FIB_RULE_HDR_BYTES)
+        NetlinkRequest.newStruct(FIB_RULE_HDR_BYTES)
             .put(from.family())
             .put((byte) to.prefixLength())
             .put((byte) from.prefixLength())

@@ -35,7 +35,7 @@ public record TcpSocket(int port, boolean listening, Traffic sent, Traffic recei
     List<TcpSocket> all = new ArrayList<>();
     try (Netlink kernel = Netlink.open(pid, NETLINK_SOCK_DIAG)) {
       for (byte family : FAMILIES) {
-        ByteBuffer header = NetlinkRequest.header(INET_DIAG_REQ_V2_BYTES);
+        ByteBuffer header = NetlinkRequest.newStruct(INET_DIAG_REQ_V2_BYTES);
         header.put(family).put(IPPROTO_TCP).put((byte) (1 << (INET_DIAG_INFO - 1)));
         header.putInt(
             IDIAG_STATES_OFFSET, 1 << TCP_ESTABLISHED | 1 << TCP_SYN_RECV | 1 << TCP_LISTEN);

@@ -11,9 +11,9 @@ import io.skep.agent.network.datapath.GatewayReconciler;
 import io.skep.agent.network.datapath.Gateways;
 import io.skep.agent.network.datapath.KernelMonitor;
 import io.skep.agent.network.datapath.KernelReconciler;
-import io.skep.agent.network.datapath.Mesh;
 import io.skep.agent.network.datapath.NodeLayout;
 import io.skep.agent.network.datapath.Overlays;
+import io.skep.agent.network.datapath.RoutingMesh;
 import io.skep.agent.network.datapath.Shell;
 import io.skep.agent.network.datapath.Shortcuts;
 import io.skep.agent.network.datapath.StaleConnections;
@@ -81,7 +81,7 @@ final class HostNetworks implements Closeable {
     NetworkState effective =
         failures.applyTo(node == null ? leaderState : leaderState.reachableFrom(node));
     Endpoints endpoints = new Endpoints(effective);
-    ports.reserve(Mesh.publishedPorts(effective));
+    ports.reserve(RoutingMesh.publishedPorts(effective));
     NodeLayout layout =
         NodeLayout.find(
             effective, network -> !network.isEncrypted() || keys.unavailableReason().isEmpty());
@@ -167,7 +167,7 @@ final class HostNetworks implements Closeable {
     }
     Links host = Links.read(0);
     if (last.networks().stream()
-        .noneMatch(each -> host.named(OverlayNames.bridge(each.vxlan())).isPresent())) {
+        .noneMatch(each -> host.named(OverlayNames.bridgeDevice(each.vxlan())).isPresent())) {
       // removes the bridges' forwarding rules
       new Shortcuts().reconcile(Gateways.NONE, Map.of(), false);
       GatewayReconciler.removeAll(host);

@@ -81,7 +81,7 @@ final class NetworkReconcileLoop {
   /** The number of the latest round that a caller waits for. */
   private long awaitedRound;
 
-  private String problem = "";
+  private String failureMessage = "";
   private boolean closed;
 
   /** Whether the kernel's settings have changed since they were last read. */
@@ -138,7 +138,7 @@ final class NetworkReconcileLoop {
 
   /** Returns why rounds keep failing; empty if they do not. */
   synchronized String problem() {
-    return problem;
+    return failureMessage;
   }
 
   synchronized void requestRound() {
@@ -165,7 +165,7 @@ final class NetworkReconcileLoop {
       long remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
       if (remainingMillis <= 0 || closed) {
         throw EngineException.unavailable(
-            TaskStatus.AWAITS_NETWORKS + (problem.isEmpty() ? "too busy" : problem));
+            TaskStatus.AWAITS_NETWORKS + (failureMessage.isEmpty() ? "too busy" : failureMessage));
       }
       try {
         wait(remainingMillis);
@@ -262,9 +262,9 @@ final class NetworkReconcileLoop {
     synchronized (this) {
       if (failures < FAILURE_THRESHOLD) {
         LOG.debug("networks: {}; will retry", message, e);
-      } else if (!problem.equals(message)) {
+      } else if (!failureMessage.equals(message)) {
         LOG.warn("networks: {}; will retry", message, e instanceof EngineException ? null : e);
-        problem = message;
+        failureMessage = message;
       }
     }
   }
@@ -275,7 +275,7 @@ final class NetworkReconcileLoop {
     boolean newVersion;
     Duration idleTime;
     synchronized (this) {
-      problem = "";
+      failureMessage = "";
       finishedRound = round;
       notify = listener;
       newVersion = snapshot.version() != reportedVersion;

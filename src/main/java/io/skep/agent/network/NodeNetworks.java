@@ -57,12 +57,12 @@ public final class NodeNetworks implements ContainerNetworks {
   /** Used only by the reconciliation thread, until that has ended. */
   private final HostNetworks host;
 
-  private final FaultFinder faults;
+  private final FaultFinder faultFinder;
   private final LocalContainers containers;
   private final NetworkReconcileLoop loop;
   private final LeaderlessWatch leaderless;
-  private final Thread thread;
-  private final Thread events;
+  private final Thread reconcileThread;
+  private final Thread eventThread;
   private final AtomicLong repairCount = new AtomicLong();
 
   private NodeNetworks(NodeId self, NetworkEngine engine, Runnable releaseLock, TunnelKeys keys) {
@@ -75,10 +75,10 @@ public final class NodeNetworks implements ContainerNetworks {
     this.loop = new NetworkReconcileLoop(new NodeReconciler());
     this.host = new HostNetworks(self.value(), keys, ports, loop::onKernelChange);
     this.leaderless = new LeaderlessWatch(self.value(), loop::state, loop::requestRound);
-    this.faults = new FaultFinder(self, containers, keys);
-    faults.setStatusSources(loop::problem, loop::state, ports::describeOccupied);
-    this.thread = Thread.ofPlatform().daemon().name("networks").unstarted(loop::run);
-    this.events = Thread.ofVirtual().name("network-events").unstarted(this::watchEngineEvents);
+    this.faultFinder = new FaultFinder(self, containers, keys);
+    faultFinder.setStatusSources(loop::problem, loop::state, ports::describeOccupied);
+    this.reconcileThread = Thread.ofPlatform().daemon().name("networks").unstarted(loop::run);
+    this.eventThread = Thread.ofVirtual().name("network-events").unstarted(this::watchEngineEvents);
   }
 
   /** Starts the networks of a node; returns a no-op implementation if the node cannot have any. */
@@ -96,14 +96,14 @@ public final class NodeNetworks implements ContainerNetworks {
       return ContainerNetworks.none(OTHER_DAEMON);
     }
     NodeNetworks networks = new NodeNetworks(self, engine, lock.get()::close, TunnelKeys.find());
-    networks.thread.start();
-    networks.events.start();
+    networks.reconcileThread.start();
+    networks.eventThread.start();
     networks.leaderless.start();
     return networks;
   }
 
   /** Warms up for {@link #start}, without changing any setting. */
-  public static void prepare(Engine nodeEngine) {
+  public static void warmUp(Engine nodeEngine) {
     if (nodeEngine instanceof NetworkEngine engine && Requirements.missing(engine).isEmpty()) {
       // This instance is never started; it only loads the classes.
       var _ =
@@ -113,8 +113,8 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void setListener(Consumer<AppliedState> next) {
-    loop.setListener(next);
+  public void setListener(Consumer<AppliedState> listener) {
+    loop.setListener(listener);
   }
 
   @Override
@@ -129,8 +129,8 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void setLeaderConnected(boolean open) {
-    leaderless.setSessionOpen(open);
+  public void setLeaderConnected(boolean connected) {
+    leaderless.setSessionOpen(connected);
   }
 
   @Override
@@ -150,7 +150,7 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public void prepare() {
+  public void prepareForTask() {
     loop.awaitState(state -> state.nodes().containsKey(self.value()));
     loop.awaitNextRound();
   }
@@ -197,7 +197,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public AgentAnswer answer(AgentQuestion question) throws InterruptedException {
-    return faults.answer(question);
+    return faultFinder.answer(question);
   }
 
   @Override
@@ -212,7 +212,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
   @Override
   public List<NodeCondition> packetLoss() {
-    return faults.packetLoss();
+    return faultFinder.packetLoss();
   }
 
   @Override
@@ -241,10 +241,10 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   private void watchEngineEvents() {
-    faults.cleanUp();
+    faultFinder.cleanUp();
     while (!loop.isClosed()) {
       try {
-        if (engine.forwardsForSwarm()) {
+        if (engine.forwardsIpv6ForSwarm()) {
           RouterSolicitations.restoreRoutes();
         }
         engine.watchNetworks(
@@ -261,7 +261,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
   private final class NodeReconciler implements NetworkReconcileLoop.Reconciler {
     @Override
-    public List<String> reconcile(NetworkState desired, boolean readKernel)
+    public List<String> reconcile(NetworkState desired, boolean detectChanges)
         throws InterruptedException, IOException {
       if (!desired.nodes().containsKey(self.value())) {
         return List.of();
@@ -276,7 +276,7 @@ public final class NodeNetworks implements ContainerNetworks {
         var _ = host.reconcile(latest, failures, containers.cached(), false);
       }
       Optional<EngineException> engineError = LocalContainers.error(listing);
-      List<String> repairs = host.reconcile(latest, failures, containers.cached(), readKernel);
+      List<String> repairs = host.reconcile(latest, failures, containers.cached(), detectChanges);
       if (!repairs.isEmpty()) {
         LOG.warn("repaired network settings that somebody had changed: {}", repairs);
         repairCount.addAndGet(repairs.size());
@@ -323,11 +323,11 @@ public final class NodeNetworks implements ContainerNetworks {
   @Override
   public void close() {
     loop.close();
-    events.interrupt();
-    faults.close();
+    eventThread.interrupt();
+    faultFinder.close();
     try {
       leaderless.close();
-      thread.join(NetworkReconcileLoop.AWAIT_TIMEOUT);
+      reconcileThread.join(NetworkReconcileLoop.AWAIT_TIMEOUT);
       host.close();
       removeUnusedGateways();
     } catch (InterruptedException e) {

@@ -26,18 +26,18 @@ final class PortHolder implements Closeable {
   private final Set<String> inChild = new HashSet<>();
   private @Nullable Process child;
 
-  boolean hasChildDied() {
+  boolean hasHelperProcessDied() {
     return child != null && !child.isAlive();
   }
 
   void retainOnly(Set<String> names) throws IOException {
     List<String> closeInProcess = inProcess.stream().filter(name -> !names.contains(name)).toList();
     if (!closeInProcess.isEmpty()) {
-      sockets.execute(closeCommands(closeInProcess));
+      sockets.executeLine(closeCommands(closeInProcess));
       closeInProcess.forEach(inProcess::remove);
     }
     List<String> closeInChild = inChild.stream().filter(name -> !names.contains(name)).toList();
-    if (hasChildDied() || closeInChild.size() == inChild.size()) {
+    if (hasHelperProcessDied() || closeInChild.size() == inChild.size()) {
       stopChild();
     } else if (!closeInChild.isEmpty()) {
       sendToChild(closeCommands(closeInChild));
@@ -63,7 +63,7 @@ final class PortHolder implements Closeable {
           missing.stream()
               .map(name -> (refusedBefore.contains(name) ? "+" : "*") + name)
               .collect(Collectors.joining(" "));
-      String response = fitsInProcess ? sockets.execute(commands) : sendToChild(commands);
+      String response = fitsInProcess ? sockets.executeLine(commands) : sendToChild(commands);
       Set<String> opened = fitsInProcess ? inProcess : inChild;
       for (int i = 0; i < missing.size(); i++) {
         (response.charAt(i) == '1' ? opened : refused).add(missing.get(i));

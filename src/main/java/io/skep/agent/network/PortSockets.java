@@ -36,11 +36,11 @@ final class PortSockets implements Closeable {
     PortSockets sockets = new PortSockets();
     var commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      System.out.println(sockets.execute(line));
+      System.out.println(sockets.executeLine(line));
     }
   }
 
-  String execute(String commands) throws IOException {
+  String executeLine(String commands) throws IOException {
     StringBuilder response = new StringBuilder();
     for (String command : commands.split(" ", -1)) {
       String name = command.substring(1);

@@ -2,7 +2,7 @@ package io.skep.agent.network;
 
 import io.skep.agent.engine.HostAddresses;
 import io.skep.agent.engine.OverlayNames;
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.model.address.PublishScope;
 import io.skep.model.spec.IpBlock;
 import java.io.Closeable;
@@ -62,7 +62,7 @@ final class PublishedPorts implements Closeable {
       addressLimited = ports.stream().anyMatch(PublishedPorts::isLimited);
     }
     List<InetAddress> addresses = addressLimited ? readHostAddresses() : List.of();
-    if (ports != desired || !addresses.equals(hostAddresses) || holder.hasChildDied()) {
+    if (ports != desired || !addresses.equals(hostAddresses) || holder.hasHelperProcessDied()) {
       Set<Long> previouslyOwned = new HashSet<>();
       desired.stream().filter(this::owns).forEach(port -> previouslyOwned.add(port.number()));
       desired = Set.of(); // If the rest fails, the next call starts over.
@@ -173,7 +173,7 @@ final class PublishedPorts implements Closeable {
   /** The host's addresses, except those of Skep's devices ("vxm" is the mesh's) and name server. */
   private static List<InetAddress> readHostAddresses() {
     return HostAddresses.of(
-            device -> !OverlayNames.isOverlay(device) && !device.matches("vxm|skep.*"))
+            device -> !OverlayNames.isOverlayBridge(device) && !device.matches("vxm|skep.*"))
         .stream()
         .filter(address -> !address.getHostAddress().equals(OverlayNames.NAME_SERVER))
         .filter(address -> !(address instanceof Inet6Address) || isBindable(address))

@@ -41,8 +41,8 @@ public final class StandInNameServer {
     CompletableFuture<Optional<WatchedTasks>> tasks =
         CompletableFuture.supplyAsync(
             StandInNameServer::answerProbes, work -> Thread.ofPlatform().daemon().start(work));
-    if (Files.exists(StandIn.RECORDS_FILE)) {
-      answerNames(tasks);
+    if (Files.exists(StandIn.DNS_RECORDS_FILE)) {
+      serveDns(tasks);
     } else {
       tasks.join().ifPresent(watched -> StandInWatch.start(watched, Map.of(), _ -> {}));
     }
@@ -51,20 +51,20 @@ public final class StandInNameServer {
     }
   }
 
-  private static void answerNames(CompletableFuture<Optional<WatchedTasks>> tasks)
+  private static void serveDns(CompletableFuture<Optional<WatchedTasks>> tasks)
       throws IOException, InterruptedException {
-    NameRecords records = NameRecords.read(StandIn.RECORDS_FILE);
+    NameRecords records = NameRecords.read(StandIn.DNS_RECORDS_FILE);
     try (NameServer server = new NameServer(Duration.ZERO);
         InnerResolvers resolvers = new InnerResolvers()) { // a DNS server in each container
       DnsData dnsData = records.toDnsData();
       server.update(dnsData);
       server.listenAtGateways(GatewayNamespace.find().map(ProcessHandle::pid).orElse(0L));
-      Map<Long, List<String>> rules =
+      Map<Long, List<String>> nftRulesByPid =
           resolvers.open(dnsData.names(), records.containers(), records.addresses());
       server.listen(records.addresses());
       Consumer<Endpoints> onEndpoints =
           endpoints -> updateRecords(endpoints, records, server, resolvers);
-      tasks.join().ifPresent(watched -> StandInWatch.start(watched, rules, onEndpoints));
+      tasks.join().ifPresent(watched -> StandInWatch.start(watched, nftRulesByPid, onEndpoints));
       while (hasOverlays()
           || records.containers().stream().anyMatch(StandInNameServer::isRunning)) {
         Thread.sleep(POLL_INTERVAL_MILLIS);
@@ -105,7 +105,8 @@ public final class StandInNameServer {
 
   private static boolean hasOverlays() throws IOException {
     try (var devices = Files.list(DEVICES)) {
-      return devices.anyMatch(device -> OverlayNames.isOverlay(device.getFileName().toString()));
+      return devices.anyMatch(
+          device -> OverlayNames.isOverlayBridge(device.getFileName().toString()));
     }
   }
 }

@@ -78,7 +78,7 @@ public final class BridgeSubnet {
             .flatMap(Pool::subnets)
             .limit(MAX_CANDIDATES)
             .filter(subnet -> onLink.stream().noneMatch(subnet::overlaps))
-            .map(subnet -> new Ranked(subnet, longestOverlap(subnet, routed)))
+            .map(subnet -> new Ranked(subnet, maxOverlapBits(subnet, routed)))
             .min(
                 Comparator.comparingInt(Ranked::overlapBits)
                     .thenComparing(each -> !preferred.equals(Optional.of(each.subnet()))))
@@ -86,7 +86,7 @@ public final class BridgeSubnet {
   }
 
   /** The longest prefix length among the routes that the subnet overlaps; 0 if none. */
-  private static int longestOverlap(Prefix subnet, List<Prefix> routed) {
+  private static int maxOverlapBits(Prefix subnet, List<Prefix> routed) {
     return routed.stream().filter(subnet::overlaps).mapToInt(Prefix::bits).max().orElse(0);
   }
 

@@ -38,7 +38,7 @@ final class RouteTable {
     return networks
         .valueStream()
         .filter(each -> !each.path("Driver").asText().equals("overlay"))
-        .filter(each -> !OverlayNames.isOverlay(bridge(each)))
+        .filter(each -> !OverlayNames.isOverlayBridge(bridge(each)))
         .flatMap(each -> each.at("/IPAM/Config").valueStream())
         .map(pool -> HostRoute.forEngineNetwork(pool.path("Subnet").asText()))
         .filter(RouteTable::isRelevant)

@@ -5,7 +5,7 @@ import io.skep.agent.session.LinkUpdate.AssignmentsReceived;
 import io.skep.agent.session.LinkUpdate.ClocksReceived;
 import io.skep.agent.session.LinkUpdate.Ended;
 import io.skep.agent.session.LinkUpdate.Failed;
-import io.skep.agent.session.LinkUpdate.Live;
+import io.skep.agent.session.LinkUpdate.FirstMessage;
 import io.skep.agent.session.LinkUpdate.ManagersReceived;
 import io.skep.agent.session.LinkUpdate.Open;
 import io.skep.agent.session.LinkUpdate.RoleReceived;
@@ -139,17 +139,20 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(
             ManagersKnown.class, it -> updateManagers(it.managers(), known.learn(it.managers())))
         .onMessage(Open.class, this::onOpen)
-        .onMessage(Live.class, this::onLive)
+        .onMessage(FirstMessage.class, this::onFirstMessage)
         .onMessage(ManagersReceived.class, this::onManagers)
         .onMessage(RoleReceived.class, it -> onRole(it.role()))
         .onMessage(ClocksReceived.class, this::onClocks)
         .onMessage(AssignmentsReceived.class, it -> handle(() -> onAssignments(it.session())))
         .onMessage(LinkUpdate.PaceReceived.class, it -> handle(() -> setPace(it.pace())))
         .onMessage(
-            LinkUpdate.TunnelRequested.class, it -> handle(() -> listener.tunnel(it.tunnel())))
+            LinkUpdate.TunnelRequested.class,
+            it -> handle(() -> listener.onTunnelRequest(it.tunnel())))
         .onMessage(Discovered.class, it -> handle(() -> known.setDiscovered(it.addresses())))
         // a cell is a gossip group
-        .onMessage(LinkUpdate.CellReceived.class, it -> handle(() -> listener.cell(it.cell())))
+        .onMessage(
+            LinkUpdate.GossipGroupReceived.class,
+            it -> handle(() -> listener.onGossipGroup(it.cell())))
         .onMessage(LinkUpdate.StandbyRequested.class, it -> handle(this::onStandbyRequested))
         .onMessage(LinkUpdate.StandbyManagersReceived.class, it -> onStandbyManagers(it.managers()))
         .onMessage(Report.class, this::onReport)
@@ -177,7 +180,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> updateManagers(Frame.Managers managers, boolean changed) {
     if (changed) {
-      listener.managers(managers);
+      listener.onManagers(managers);
       scheduleStandby(false);
     }
     Optional<String> leader = known.leader();
@@ -215,7 +218,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** Opens the standby sessions, but only after registration, which is more urgent. */
   private void openStandbySessions() {
     if (wasRegistered && manager != null) {
-      standby.reconcile(known.othersThan(manager), this::connect);
+      standby.reconcile(known.managersExcept(manager), this::connect);
     } else {
       scheduleStandby(false);
     }
@@ -237,8 +240,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private Behavior<Message> onRole(Frame.Role frame) {
-    listener.role(frame.role());
-    listener.policy(frame.policy());
+    listener.onRole(frame.role());
+    listener.onCertificatePolicy(frame.policy());
     return this;
   }
 
@@ -251,7 +254,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
 
   private Behavior<Message> onClocks(ClocksReceived message) {
     if (message.session().equals(session)) {
-      listener.clocks(message.clocks().apart()); // the nodes with skewed clocks
+      listener.onSkewedClocks(message.clocks().apart()); // the nodes with skewed clocks
     }
     return this;
   }
@@ -260,7 +263,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (!next.equals(pace)) {
       pace = next;
       agent.tell(new AgentMessage.PaceChanged(next));
-      listener.pace(next);
+      listener.onPace(next);
     }
     if (next.equals(Frame.Pace.NORMAL)) {
       wantsStandby = false;
@@ -381,10 +384,10 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     return this;
   }
 
-  private Behavior<Message> onLive(Live live) {
-    if (live.session().equals(session)) {
+  private Behavior<Message> onFirstMessage(FirstMessage message) {
+    if (message.session().equals(session)) {
       timers.startSingleTimer(Timer.NO_LEADER, pace.scale(NO_LEADER_TIMEOUT));
-      agent.tell(new DispatcherChanged(live.session()));
+      agent.tell(new DispatcherChanged(message.session()));
     }
     return this;
   }
@@ -410,7 +413,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (failed.attempt() == attempt && manager != null) {
       LOG.debug("cannot reach manager {}: {}", manager, failed.reason());
       known.markSessionLost();
-      listener.notReached(failed.reason());
+      listener.onUnreachable(failed.reason());
       onConnectionLost();
     } else if (standby.finishAttempt(failed.attempt()).isPresent()) {
       scheduleStandby(true);
@@ -422,7 +425,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     if (ended.session().equals(session)) {
       session = null;
       known.markSessionLost();
-      listener.disconnected();
+      listener.onDisconnected();
       onConnectionLost();
     } else if (standby.remove(ended.session())) {
       scheduleStandby(true);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the managers' addresses, and picks the one to connect to next. Not thread-safe. */
 final class KnownManagers {
-  private final String self;
+  private final String ownAddress;
   private Frame.Managers current = new Frame.Managers(0, null, null, List.of());
   private @Nullable String unreachable;
   private @Nullable String referrer;
@@ -17,8 +17,8 @@ final class KnownManagers {
   private List<String> discovered = List.of(); // further addresses to try
   private int roundRobinIndex = -1;
 
-  KnownManagers(String self) {
-    this.self = self;
+  KnownManagers(String ownAddress) {
+    this.ownAddress = ownAddress;
   }
 
   /** Applies new information unless it is outdated; returns whether anything changed. */
@@ -36,7 +36,7 @@ final class KnownManagers {
 
   /** Retains the known managers if the sender lists none, as it does before reading its log. */
   private Frame.Managers withKnownManagers(Frame.Managers received) {
-    return received.managers().stream().allMatch(self::equals)
+    return received.managers().stream().allMatch(ownAddress::equals)
         ? new Frame.Managers(
             received.term(),
             received.leader(),
@@ -67,9 +67,9 @@ final class KnownManagers {
   }
 
   /** Returns the addresses of the managers other than this node and the given one. */
-  List<String> othersThan(@Nullable String manager) {
+  List<String> managersExcept(@Nullable String manager) {
     return current.managers().stream()
-        .filter(each -> !each.equals(self) && !each.equals(manager))
+        .filter(each -> !each.equals(ownAddress) && !each.equals(manager))
         .toList();
   }
 
@@ -89,7 +89,7 @@ final class KnownManagers {
   /** The leader's address; empty if unknown, this node, or unreachable at the last attempt. */
   Optional<String> leader() {
     return Optional.ofNullable(current.leader())
-        .filter(each -> !each.equals(self) && !each.equals(unreachable));
+        .filter(each -> !each.equals(ownAddress) && !each.equals(unreachable));
   }
 
   boolean isLeader(@Nullable String manager) {
@@ -149,7 +149,7 @@ final class KnownManagers {
       others.add(named);
     }
     discovered.stream().filter(each -> !others.contains(each)).forEach(others::add);
-    others.remove(self);
+    others.remove(ownAddress);
     if (others.isEmpty()) {
       return Optional.empty();
     }

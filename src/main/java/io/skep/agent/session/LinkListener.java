@@ -7,29 +7,31 @@ import org.jspecify.annotations.Nullable;
 /** Receives what managers send to this node, except tasks. Calls never overlap; must not block. */
 public interface LinkListener {
   /** The managers, and the leader's gossip address. Worth storing for the next start. */
-  void managers(Frame.Managers managers);
+  void onManagers(Frame.Managers managers);
 
   /** The role that this node should have, {@code worker} or {@code manager}; may be repeated. */
-  void role(String role);
+  void onRole(String role);
 
-  /** Follows each {@link #role}, with a value that changes when the certificate policy does. */
-  default void policy(@Nullable String policyVersion) {}
+  /** Follows each {@link #onRole}, with a value that changes when the certificate policy does. */
+  default void onCertificatePolicy(@Nullable String policyVersion) {}
 
-  /** The nodes whose clocks are wrong, as seen by the leader. Valid until {@link #disconnected}. */
-  void clocks(List<Frame.Clock> skewed);
+  /**
+   * The nodes whose clocks are wrong, as seen by the leader. Valid until {@link #onDisconnected}.
+   */
+  void onSkewedClocks(List<Frame.Clock> skewed);
 
   /** A manager could not be reached; the next one will be tried. */
-  void notReached(String reason);
+  void onUnreachable(String reason);
 
   /** The session with the leader was lost, so what it sent may be outdated. */
-  void disconnected();
+  void onDisconnected();
 
   /** The factor on heartbeat intervals and timeouts has changed with the swarm's size. */
-  default void pace(Frame.Pace pace) {}
+  default void onPace(Frame.Pace pace) {}
 
   /** A manager requests a tunnel to this node's engine. */
-  default void tunnel(Frame.Tunnel request) {}
+  default void onTunnelRequest(Frame.Tunnel request) {}
 
   /** This node is not in the managers' gossip group (cell), so it should report its peers. */
-  default void cell(Frame.Cell cell) {}
+  default void onGossipGroup(Frame.Cell cell) {}
 }

@@ -8,11 +8,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 /** Messages to an agent's {@link AgentLink} from its connections (sessions) to managers. */
 sealed interface LinkUpdate extends AgentLink.Message {
   /** A connection attempt has succeeded, and needs an actor for its session. */
-  record Open(long attempt, FrameStream.Out out, ActorRef<ActorRef<DispatcherMessage>> replyTo)
+  record Open(long attempt, FrameStream.Sender out, ActorRef<ActorRef<DispatcherMessage>> replyTo)
       implements LinkUpdate {}
 
   /** The manager has sent its first message in this session. */
-  record Live(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
+  record FirstMessage(ActorRef<DispatcherMessage> session) implements LinkUpdate {}
 
   record ManagersReceived(ActorRef<DispatcherMessage> session, Frame.Managers managers)
       implements LinkUpdate {}
@@ -43,7 +43,7 @@ sealed interface LinkUpdate extends AgentLink.Message {
   record TunnelRequested(Frame.Tunnel tunnel) implements LinkUpdate {}
 
   /** The leader has assigned this node to a gossip group (cell). */
-  record CellReceived(Frame.Cell cell) implements LinkUpdate {}
+  record GossipGroupReceived(Frame.Cell cell) implements LinkUpdate {}
 
   /** The manager asks the agent to keep idle standby sessions with the other managers. */
   record StandbyRequested() implements LinkUpdate {}

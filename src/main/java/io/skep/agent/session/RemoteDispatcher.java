@@ -53,7 +53,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
   private final String manager;
-  private final FrameStream.Out out;
+  private final FrameStream.Sender out;
   private final ActorRef<AgentMessage> agent;
   private final ActorRef<AgentLink.Message> link;
   private final LinkSettings settings;
@@ -70,7 +70,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       ActorContext<DispatcherMessage> context,
       TimerScheduler<DispatcherMessage> timers,
       String manager,
-      FrameStream.Out out,
+      FrameStream.Sender out,
       ActorRef<AgentMessage> agent,
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
@@ -100,7 +100,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   static Behavior<DispatcherMessage> create(
       String manager,
-      FrameStream.Out out,
+      FrameStream.Sender out,
       ActorRef<AgentMessage> agent,
       ActorRef<AgentLink.Message> link,
       LinkSettings settings,
@@ -141,7 +141,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   @Override
   public Receive<DispatcherMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(ConnectionEvent.class, wire -> onConnectionEvent(wire.event()))
+        .onMessage(ConnectionEvent.class, it -> onConnectionEvent(it.event()))
         .onMessage(
             Register.class,
             it -> send(new Frame.Register(it.node(), it.description(), it.needPayloads())))
@@ -182,7 +182,8 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     return next;
   }
 
-  private Behavior<DispatcherMessage> onStandbyFrame(Map<Class<?>, Frame> states, Frame frame) {
+  private Behavior<DispatcherMessage> onStandbyFrame(
+      Map<Class<?>, Frame> latestFrames, Frame frame) {
     resetSilenceTimer();
     switch (frame) {
       case Frame.Pace _,
@@ -191,7 +192,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
           Frame.Role _,
           Frame.Cell _,
           Frame.Clocks _ ->
-          states.put(frame.getClass(), frame);
+          latestFrames.put(frame.getClass(), frame);
       default -> {
         // All other frames concern only a registered agent.
       }
@@ -209,10 +210,10 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
 
   /** Activates a standby session, and replays the saved frames as if they had just arrived. */
   private Behavior<DispatcherMessage> activate() {
-    Map<Class<?>, Frame> states = standbyFrames == null ? Map.of() : standbyFrames;
+    Map<Class<?>, Frame> latestFrames = standbyFrames == null ? Map.of() : standbyFrames;
     standbyFrames = null;
     link.tell(new LinkUpdate.PaceReceived(pace));
-    for (Frame frame : states.values()) {
+    for (Frame frame : latestFrames.values()) {
       if (onFrame(frame) != this) {
         return Behaviors.stopped();
       }
@@ -225,7 +226,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
     if (!hasReceived) {
       hasReceived = true;
       setPace(frame instanceof Frame.Pace first ? first : Frame.Pace.NORMAL);
-      link.tell(new LinkUpdate.Live(getContext().getSelf()));
+      link.tell(new LinkUpdate.FirstMessage(getContext().getSelf()));
     }
     switch (frame) {
       case Frame.Assign part -> {
@@ -244,7 +245,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Clocks clocks ->
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
       // the gossip group to join
-      case Frame.Cell cell -> link.tell(new LinkUpdate.CellReceived(cell));
+      case Frame.Cell cell -> link.tell(new LinkUpdate.GossipGroupReceived(cell));
       case Frame.StandBy _ -> link.tell(new LinkUpdate.StandbyRequested());
       case Frame.Logs request -> logs.open(manager, request);
       case Frame.Tunnel request -> link.tell(new LinkUpdate.TunnelRequested(request));

@@ -27,12 +27,12 @@ public final class LastDescription {
   /** Stores a description from the engine, and returns it. */
   public NodeDescription save(NodeDescription description) {
     fallback = Optional.empty();
-    var _ = calls.runUnbounded(() -> store.write(description));
+    var _ = calls.runWithoutLimits(() -> store.write(description));
     return description;
   }
 
   /** Returns the stored description at most once; empty if the engine has supplied a newer one. */
-  public Optional<NodeDescription> takeFallback() {
+  public Optional<NodeDescription> takeStored() {
     Optional<NodeDescription> result = fallback;
     fallback = Optional.empty();
     return result;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
-  private static final Duration DRIVER_RETRY_DELAY = Duration.ofSeconds(2);
+  private static final Duration VOLUME_DRIVER_RETRY = Duration.ofSeconds(2);
 
   /** How soon the engine is checked after new task assignments or after a failed check. */
   private static final Duration CHECK_DELAY = Duration.ofSeconds(5);
@@ -56,7 +56,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   record RemoveOrphan(String container) implements Command {}
 
   /** Remove the networks that were created for tasks, except those with these IDs. */
-  record PruneNetworks(Set<String> ids) implements Command {}
+  record PruneNetworks(Set<String> idsToKeep) implements Command {}
 
   private record NetworksPruned(boolean complete) implements Command {}
 
@@ -79,10 +79,10 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   private record Failed(String summary, Throwable error) implements Command {}
 
   private enum Tick implements Command {
-    WATCH,
+    RECONNECT,
     DESCRIBE,
-    CHECK,
-    HUNG,
+    CHECK_SOON,
+    HANG_TIMEOUT,
     LIST
   }
 
@@ -136,8 +136,8 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
                       new EngineMonitor(
                           context, timers, node, engine, volumes, calls, settings, agent);
                   timers.startTimerWithFixedDelay(Tick.DESCRIBE, settings.describeInterval());
-                  timers.startTimerWithFixedDelay(Tick.LIST, settings.sweepInterval());
-                  timers.startSingleTimer(Tick.CHECK, CHECK_DELAY);
+                  timers.startTimerWithFixedDelay(Tick.LIST, settings.listInterval());
+                  timers.startSingleTimer(Tick.CHECK_SOON, CHECK_DELAY);
                   monitor.watch();
                   return monitor;
                 }));
@@ -158,7 +158,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
         .onMessage(Listed.class, this::onListed)
         .onMessage(RemoveOrphan.class, this::onRemoveOrphan)
         .onMessage(OrphanRemoved.class, this::onOrphanRemoved)
-        .onMessage(PruneNetworks.class, message -> pruneNetworks(message.ids()))
+        .onMessage(PruneNetworks.class, message -> pruneNetworks(message.idsToKeep()))
         .onMessage(NetworksPruned.class, this::onNetworksPruned)
         .onMessage(Failed.class, this::onFailed)
         .build();
@@ -166,9 +166,9 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
 
   private Behavior<Command> onTick(Tick tick) {
     return switch (tick) {
-      case WATCH -> watch();
-      case DESCRIBE, CHECK -> pendingDescribes == 0 ? describe() : this;
-      case HUNG -> onHung();
+      case RECONNECT -> watch();
+      case DESCRIBE, CHECK_SOON -> pendingDescribes == 0 ? describe() : this;
+      case HANG_TIMEOUT -> onHung();
       case LIST -> list();
     };
   }
@@ -188,12 +188,12 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
           }
 
           @Override
-          public void changed() {
+          public void descriptionChanged() {
             self.tell(new Redescribe());
           }
         };
     CompletableFuture<Throwable> stream =
-        calls.runUnbounded(
+        calls.runWithoutLimits(
             () -> {
               engine.watch(watcher);
               return EngineException.unavailable("the engine closed its events");
@@ -211,8 +211,8 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   }
 
   private Behavior<Command> onEvent(EventReceived message) {
-    if (timers.isTimerActive(Tick.HUNG)) {
-      timers.startSingleTimer(Tick.HUNG, AgentSettings.ENGINE_HANG_TIMEOUT);
+    if (timers.isTimerActive(Tick.HANG_TIMEOUT)) {
+      timers.startSingleTimer(Tick.HANG_TIMEOUT, AgentSettings.ENGINE_HANG_TIMEOUT);
     }
     String task = message.event().task();
     if (!task.isEmpty()) {
@@ -234,13 +234,13 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
       describe();
     }
     connected = false;
-    timers.startSingleTimer(Tick.WATCH, settings.minRetryDelay());
+    timers.startSingleTimer(Tick.RECONNECT, settings.minRetryDelay());
     return this;
   }
 
   private Behavior<Command> checkSoon() {
-    if (!timers.isTimerActive(Tick.CHECK)) {
-      timers.startSingleTimer(Tick.CHECK, CHECK_DELAY);
+    if (!timers.isTimerActive(Tick.CHECK_SOON)) {
+      timers.startSingleTimer(Tick.CHECK_SOON, CHECK_DELAY);
     }
     return this;
   }
@@ -248,11 +248,11 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   /** Uses the queue for slow calls, so that a backlog of quick ones does not look like a hang. */
   private Behavior<Command> describe() {
     if (pendingDescribes++ == 0) {
-      timers.startSingleTimer(Tick.HUNG, AgentSettings.ENGINE_HANG_TIMEOUT);
+      timers.startSingleTimer(Tick.HANG_TIMEOUT, AgentSettings.ENGINE_HANG_TIMEOUT);
     }
     ActorRef<Command> self = getContext().getSelf();
     CompletableFuture<NodeDescription> described =
-        calls.runLong(settings.callTimeout(), engine::describe);
+        calls.runSlowCall(settings.callTimeout(), engine::describe);
     getContext().pipeToSelf(described, (result, error) -> new DescribeFinished(error));
     var _ =
         described
@@ -265,14 +265,14 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   private Behavior<Command> onDescribeFinished(DescribeFinished message) {
     Throwable failure = message.failure();
     if (--pendingDescribes == 0 || failure == null) {
-      timers.cancel(Tick.HUNG);
+      timers.cancel(Tick.HANG_TIMEOUT);
     }
     if (failure == null) {
       return setCondition(null, Duration.ZERO);
     }
     checkSoon();
     // Keep the first message unless the engine has stopped: a later timeout would say less.
-    return condition != null && !EngineException.NOT_RUNNING.equals(failure.getMessage())
+    return condition != null && !EngineException.NOT_RUNNING_MESSAGE.equals(failure.getMessage())
         ? this
         : setCondition(
             unavailable(
@@ -290,7 +290,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
 
   private static String unreachableMessage(Throwable failure) {
     String error = Objects.requireNonNullElse(failure.getMessage(), "no answer");
-    return error.equals(EngineException.NOT_RUNNING)
+    return error.equals(EngineException.NOT_RUNNING_MESSAGE)
         ? "The Docker Engine is not running"
         : "The Docker Engine cannot be reached (" + error + ")";
   }
@@ -309,7 +309,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
 
   private Behavior<Command> onDescribed(Described message) {
     if (volumes.hasPendingDriver()) {
-      timers.startSingleTimer(new Redescribe(), DRIVER_RETRY_DELAY);
+      timers.startSingleTimer(new Redescribe(), VOLUME_DRIVER_RETRY);
     }
     if (!message.description().equals(description)) {
       description = message.description();
@@ -330,11 +330,11 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
     return this;
   }
 
-  private Behavior<Command> pruneNetworks(Set<String> ids) {
-    networksToKeep = ids;
+  private Behavior<Command> pruneNetworks(Set<String> idsToKeep) {
+    networksToKeep = idsToKeep;
     getContext()
         .pipeToSelf(
-            calls.run(settings.callTimeout(), () -> engine.retainNetworks(ids)),
+            calls.run(settings.callTimeout(), () -> engine.retainNetworks(idsToKeep)),
             (complete, error) ->
                 error == null
                     ? new NetworksPruned(complete)
@@ -361,7 +361,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   private Behavior<Command> onRemoveOrphan(RemoveOrphan message) {
     String container = message.container();
     CompletableFuture<Command> removal =
-        calls.runLong(
+        calls.runSlowCall(
             settings.callTimeout(),
             () -> {
               engine.stop(container, TaskWork.DEFAULT_STOP_GRACE);

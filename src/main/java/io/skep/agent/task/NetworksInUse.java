@@ -28,7 +28,7 @@ final class NetworksInUse {
     Set<String> overlays = new HashSet<>();
     task.dependencies().overlays().forEach(overlay -> overlays.add(overlay.network().id()));
     if (!ContainerRequest.ingressPorts(task).isEmpty()) {
-      overlays.add(NetworkEngine.MESH);
+      overlays.add(NetworkEngine.MESH_NETWORK_ID);
     }
     // Only tasks that should run keep their overlays, because a drained node retains its stopped
     // tasks as history. The engine does not remove a network until its containers have stopped.

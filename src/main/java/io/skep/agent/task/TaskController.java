@@ -12,13 +12,13 @@ import io.skep.agent.session.Backoff;
 import io.skep.agent.store.StoredTask;
 import io.skep.agent.task.TaskMessage.Assign;
 import io.skep.agent.task.TaskMessage.Blocked;
-import io.skep.agent.task.TaskMessage.Overdue;
 import io.skep.agent.task.TaskMessage.Persisted;
 import io.skep.agent.task.TaskMessage.Pulled;
 import io.skep.agent.task.TaskMessage.ReportStored;
 import io.skep.agent.task.TaskMessage.Signal;
 import io.skep.agent.task.TaskMessage.StepDone;
 import io.skep.agent.task.TaskMessage.StepFailed;
+import io.skep.agent.task.TaskMessage.StepOverdue;
 import io.skep.model.Failures;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
@@ -150,7 +150,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         .onMessage(Persisted.class, this::onPersisted)
         .onMessage(Pulled.class, this::onPulled)
         .onMessage(Blocked.class, this::onBlocked)
-        .onMessage(Overdue.class, _ -> onOverdue())
+        .onMessage(StepOverdue.class, _ -> onOverdue())
         .onMessage(StepDone.class, this::onStepDone)
         .onMessage(StepFailed.class, this::onStepFailed)
         .build();
@@ -250,7 +250,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     } else {
       switch (plan()) {
         case TaskPlan.Idle idle -> {}
-        case TaskPlan.Enter enter -> enter(enter);
+        case TaskPlan.EnterState enter -> enter(enter);
         case TaskPlan.Start _, TaskPlan.Inspect _
             when stoppingUnhealthy || record.status().isUnhealthy() ->
             stopUnhealthy();
@@ -258,10 +258,10 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(stateOnDisk) ->
             awaitDisk();
         case TaskPlan.Prepare prepare
-            when (needsInspect || !pullFinished) && !record.awaitsAuth() ->
+            when (needsInspect || !pullFinished) && !record.awaitsCredentials() ->
             prepare(task);
         case TaskPlan.Prepare prepare -> {}
-        case TaskPlan.Start start when needsInspect && !record.awaitsPayloads() ->
+        case TaskPlan.Start start when needsInspect && !record.awaitsSecrets() ->
             runStep(steps.start(task, record.status(), cancelled::get));
         case TaskPlan.Inspect inspect when needsInspect ->
             runStep(steps.inspect(task, record.status()));
@@ -307,7 +307,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     return record.task().id();
   }
 
-  private void enter(TaskPlan.Enter first) {
+  private void enter(TaskPlan.EnterState first) {
     Optional<String> invalidReason = TaskValidation.validate(record.task());
     if (invalidReason.isPresent()) {
       persist(List.of(steps.statuses().invalidSpec(invalidReason.get())));
@@ -316,7 +316,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     List<TaskStatus> entered = new ArrayList<>();
     ContainerStatus container = record.status().containerStatus();
     TaskPlan plan = first;
-    while (plan instanceof TaskPlan.Enter(TaskState state, String message)) {
+    while (plan instanceof TaskPlan.EnterState(TaskState state, String message)) {
       entered.add(steps.statuses().entered(state, message, container));
       plan = TaskPlan.next(record.task().desired(), state);
     }

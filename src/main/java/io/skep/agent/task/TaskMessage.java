@@ -47,7 +47,7 @@ public sealed interface TaskMessage {
   record Blocked(String reason) implements TaskMessage {}
 
   /** A step is taking long: report what the task waits for. */
-  record Overdue() implements TaskMessage {}
+  record StepOverdue() implements TaskMessage {}
 
   record StepDone(StepResult result) implements TaskMessage {}
 

@@ -31,7 +31,7 @@ import io.skep.agent.task.TaskMessage.Signal;
 import io.skep.agent.task.TaskMessage.StepDone;
 import io.skep.agent.volume.NodeVolumes;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.inventory.Inventory;
@@ -80,12 +80,12 @@ public final class TaskSteps {
   private final TaskWork work;
   private final ImagePuller images;
   private final AwaitedImages awaitedImages;
-  private final FailedOutputs outputs;
+  private final FailedOutputs failedOutputs;
   private final EarlierContainers earlierContainers;
-  private final ProjectContainers projects;
-  private final ExpectedVolumeStore data;
+  private final ProjectContainers composeContainers;
+  private final ExpectedVolumeStore expectedVolumes;
   private final TaskVolumeCheck volumeCheck;
-  private final EngineCalls calls;
+  private final EngineCalls engineCalls;
   private final TaskStore store;
   private final AgentSettings settings;
 
@@ -94,12 +94,12 @@ public final class TaskSteps {
       Engine engine,
       ContainerNetworks networks,
       InstantSource clock,
-      EngineCalls calls,
+      EngineCalls engineCalls,
       TaskStore store,
       TmpfsDirectory tmpfs,
       TaskSockets sockets,
       NodeVolumes volumes,
-      ExpectedVolumeStore data,
+      ExpectedVolumeStore expectedVolumes,
       AgentSettings settings) {
     this.engine = engine;
     this.networks = networks;
@@ -107,9 +107,9 @@ public final class TaskSteps {
     this.sockets = sockets;
     // "payloads": secrets and configs
     this.work = new TaskWork(engine, networks, clock, new PayloadFiles(tmpfs), sockets, volumes);
-    this.images = new ImagePuller(engine, calls, settings);
-    this.awaitedImages = new AwaitedImages(engine, calls, settings.callTimeout());
-    this.outputs = new FailedOutputs(engine, calls);
+    this.images = new ImagePuller(engine, engineCalls, settings);
+    this.awaitedImages = new AwaitedImages(engine, engineCalls, settings.callTimeout());
+    this.failedOutputs = new FailedOutputs(engine, engineCalls);
     HostDaemons daemons =
         new HostDaemons(
             node,
@@ -119,23 +119,24 @@ public final class TaskSteps {
                     .unavailableReason()
                     .filter(ContainerNetworks.OTHER_DAEMON::equals)
                     .isPresent());
-    var _ = calls.runUnbounded(daemons::holdLock);
+    var _ = engineCalls.runWithoutLimits(daemons::holdLock);
     this.earlierContainers =
-        new EarlierContainers(node, engine, calls, settings.callTimeout(), daemons::isLive);
-    this.projects = new ProjectContainers(engine);
-    this.data = data;
-    this.volumeCheck = new TaskVolumeCheck(engine, data.gate(), data.files());
-    this.calls = calls;
+        new EarlierContainers(node, engine, engineCalls, settings.callTimeout(), daemons::isLive);
+    this.composeContainers = new ProjectContainers(engine);
+    this.expectedVolumes = expectedVolumes;
+    this.volumeCheck =
+        new TaskVolumeCheck(engine, expectedVolumes.volumeGate(), expectedVolumes.files());
+    this.engineCalls = engineCalls;
     this.store = store;
     this.settings = settings;
     Executor delayed =
         CompletableFuture.delayedExecutor(
             settings.maxRetryDelay().toMillis(), TimeUnit.MILLISECONDS);
-    store.files().onFailure(() -> delayed.execute(() -> retryWrites(calls, store)));
+    store.files().onFailure(() -> delayed.execute(() -> retryWrites(engineCalls, store)));
   }
 
-  private static void retryWrites(EngineCalls calls, TaskStore store) {
-    var _ = calls.runUnbounded(store.files()::retryWrites);
+  private static void retryWrites(EngineCalls engineCalls, TaskStore store) {
+    var _ = engineCalls.runWithoutLimits(store.files()::retryWrites);
   }
 
   TaskStatuses statuses() {
@@ -143,7 +144,7 @@ public final class TaskSteps {
   }
 
   FailedOutputs outputs() {
-    return outputs;
+    return failedOutputs;
   }
 
   ImagePuller images() {
@@ -158,24 +159,26 @@ public final class TaskSteps {
     return earlierContainers;
   }
 
-  public CompletableFuture<AgentAnswer> inventory(InventoryQuery query, NodeId node) {
-    return calls.run(
+  public CompletableFuture<AgentAnswer> queryInventory(InventoryQuery query, NodeId node) {
+    return engineCalls.run(
         settings.callTimeout(),
         () -> {
           Inventory found = engine.inventory(query, node);
-          return new AgentAnswer.Found(data.files().movedVolumes().withoutMoved(found));
+          return new AgentAnswer.Found(
+              expectedVolumes.files().movedVolumes().withoutMovedAway(found));
         });
   }
 
   /** Answers the leader's query for the state of the local volumes that it expects here. */
   public CompletableFuture<AgentAnswer> checkVolumes(AgentQuestion.CheckVolumes request) {
-    return calls.run(
-        settings.callTimeout(), () -> new AgentAnswer.VolumesFound(data.check(request.volumes())));
+    return engineCalls.run(
+        settings.callTimeout(),
+        () -> new AgentAnswer.VolumesFound(expectedVolumes.check(request.volumes())));
   }
 
   /** Stops or starts a Compose container. The timeout is long, as its grace period is unknown. */
   public CompletableFuture<AgentAnswer> changeContainer(AgentQuestion.ChangeContainer request) {
-    return calls.runLong(Duration.ofHours(1), () -> projects.change(request));
+    return engineCalls.runSlowCall(Duration.ofHours(1), () -> composeContainers.change(request));
   }
 
   Duration waitReportDelay() {
@@ -186,7 +189,7 @@ public final class TaskSteps {
    * Stops containers that this host ran under earlier node IDs; the next periodic check retries.
    */
   void stopFormerContainers() {
-    var _ = calls.run(settings.callTimeout(), earlierContainers::stopLeftovers);
+    var _ = engineCalls.run(settings.callTimeout(), earlierContainers::stopLeftovers);
   }
 
   Backoff backoff() {
@@ -196,14 +199,14 @@ public final class TaskSteps {
   /** Writes the task to the store. The reports are sent afterwards, even if the write fails. */
   CompletableFuture<TaskMessage> write(StoredTask stored, List<TaskReport> reports) {
     if (reports.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
-      outputs.capture(stored.task(), stored.status());
+      failedOutputs.capture(stored.task(), stored.status());
     }
-    return calls.runUnbounded(() -> new Persisted(reports, store.write(stored)));
+    return engineCalls.runWithoutLimits(() -> new Persisted(reports, store.write(stored)));
   }
 
   /** Reads all tasks from the store, and deletes in-memory files of tasks that are not there. */
   public CompletableFuture<TaskStore.Contents> load() {
-    return calls.runUnbounded(
+    return engineCalls.runWithoutLimits(
         () -> {
           TaskStore.Contents contents = store.readAll();
           List<String> unreadable = new ArrayList<>(contents.unreadable());
@@ -229,7 +232,7 @@ public final class TaskSteps {
 
   /** Removes the tasks' networks. Cleans up the kernel even if the engine is unreachable. */
   CompletableFuture<Boolean> leaveNetworks() {
-    return calls.run(
+    return engineCalls.run(
         settings.callTimeout(),
         () -> {
           try {
@@ -242,8 +245,8 @@ public final class TaskSteps {
 
   /** Writes the secrets and configs of a container again, after the host has restarted. */
   CompletableFuture<List<Mount>> restorePayloads(AssignedTask task) {
-    return calls
-        .runUnbounded(() -> work.restorePayloads(task))
+    return engineCalls
+        .runWithoutLimits(() -> work.restorePayloads(task))
         .whenComplete(
             (files, error) -> {
               if (error != null) {
@@ -253,7 +256,7 @@ public final class TaskSteps {
   }
 
   CompletableFuture<Optional<StoredTask>> reload(TaskId task) {
-    return calls.runUnbounded(() -> store.read(task));
+    return engineCalls.runWithoutLimits(() -> store.read(task));
   }
 
   /** Pulls the image if needed. Cancelling does not stop the pull, which other tasks may share. */
@@ -262,13 +265,13 @@ public final class TaskSteps {
     if (pinned.isPresent()) {
       return awaitedImages.await(pinned.get()).thenApply(Pulled::new);
     }
-    return calls
+    return engineCalls
         .run(
             settings.callTimeout(),
             () -> {
               new TaskImage(engine, task)
                   .tagToPull()
-                  .ifPresent(tag -> images.fetchInBackground(task, tag));
+                  .ifPresent(tag -> images.pullInBackground(task, tag));
               return work.needsPull(task);
             })
         .thenCompose(needed -> needed ? pullOrUseCached(task) : NO_PULL_NEEDED)
@@ -282,20 +285,21 @@ public final class TaskSteps {
 
   /** Pulls the image, but uses the one on the node if the registry does not respond. */
   private CompletableFuture<Optional<String>> pullOrUseCached(AssignedTask task) {
-    ImagePuller.Pull fetch = images.fetch(task);
+    ImagePuller.Pull fetch = images.pullOrJoin(task);
     return fetch
         .responded()
         .thenCompose(
             responded ->
                 responded
                     ? KEEP_WAITING
-                    : calls.run(settings.callTimeout(), () -> work.fallBackToCachedImage(task)))
+                    : engineCalls.run(
+                        settings.callTimeout(), () -> work.fallBackToCachedImage(task)))
         .thenCompose(useCached -> useCached ? REGISTRY_TIMED_OUT : fetch.done());
   }
 
   /** Creates the container, unless the task is cancelled while the call waits in the queue. */
   CompletableFuture<TaskMessage> create(AssignedTask task, BooleanSupplier cancelled) {
-    return calls.run(
+    return engineCalls.run(
         settings.callTimeout(),
         () -> {
           if (cancelled.getAsBoolean()) {
@@ -333,14 +337,14 @@ public final class TaskSteps {
                   reason -> blockOrReject(task, "starting", reason));
         };
     return ContainerRequest.ingressPorts(task).isEmpty()
-        ? calls.run(settings.callTimeout(), step)
+        ? engineCalls.run(settings.callTimeout(), step)
         // The start may wait until the container listens on its published ports.
-        : calls.runLong(settings.callTimeout(), step);
+        : engineCalls.runSlowCall(settings.callTimeout(), step);
   }
 
   /** Makes a task wait after a failed volume check, but rejects one of {@code skep run}. */
   private TaskMessage blockOrReject(AssignedTask task, String step, String reason) {
-    return OneOff.isOneOff(task.serviceId())
+    return OneOffNames.isOneOff(task.serviceId())
         ? new StepDone(StepResult.of(statuses().rejected(step, "refused instead of " + reason)))
         : new Blocked(reason);
   }
@@ -364,7 +368,7 @@ public final class TaskSteps {
 
   /** Removes the container once its last output is read, then the task from the store. */
   CompletableFuture<TaskMessage> remove(AssignedTask task) {
-    return outputs.awaitCapture(task.id()).thenCompose(read -> removeNow(task));
+    return failedOutputs.awaitCapture(task.id()).thenCompose(read -> removeNow(task));
   }
 
   private CompletableFuture<TaskMessage> removeNow(AssignedTask task) {
@@ -378,11 +382,12 @@ public final class TaskSteps {
   }
 
   private CompletableFuture<TaskMessage> runShort(Callable<StepResult> step) {
-    return calls.run(settings.callTimeout(), () -> new StepDone(step.call()));
+    return engineCalls.run(settings.callTimeout(), () -> new StepDone(step.call()));
   }
 
   private CompletableFuture<TaskMessage> runStop(AssignedTask task, Callable<TaskMessage> step) {
-    return calls.runLong(
-        TaskWork.stopGrace(task).plus(STOP_TIMEOUT_MARGIN).plus(settings.callTimeout()), step);
+    return engineCalls.runSlowCall(
+        TaskWork.stopGracePeriod(task).plus(STOP_TIMEOUT_MARGIN).plus(settings.callTimeout()),
+        step);
   }
 }

@@ -4,7 +4,7 @@ import io.skep.agent.container.TaskPlan;
 import io.skep.agent.container.TaskRecord;
 import io.skep.agent.container.TaskStatuses;
 import io.skep.agent.container.WaitMessages;
-import io.skep.agent.task.TaskMessage.Overdue;
+import io.skep.agent.task.TaskMessage.StepOverdue;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.protocol.AgentMessage;
@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * used by the task's controller only.
  */
 final class WaitReporter {
-  private static final Overdue OVERDUE = new Overdue();
+  private static final StepOverdue OVERDUE = new StepOverdue();
   private static final int MAX_IMMEDIATE_REPORTS = 3;
 
   /** With the default settings, reports are then 21 minutes apart. */
@@ -81,7 +81,9 @@ final class WaitReporter {
     return reportCount < MAX_IMMEDIATE_REPORTS ? report(record, newReason) : record;
   }
 
-  /** Handles {@link Overdue}: reports the reason if it has changed, and returns the new record. */
+  /**
+   * Handles {@link StepOverdue}: reports the reason if it has changed, and returns the new record.
+   */
   TaskRecord reportOverdue(TaskRecord record, boolean pullFinished) {
     TaskRecord updated =
         report(

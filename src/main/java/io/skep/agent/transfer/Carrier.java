@@ -11,7 +11,7 @@ import java.io.IOException;
  * knows their reason.
  */
 public interface Carrier<C extends Cargo> {
-  Class<C> kind();
+  Class<C> cargoType();
 
   /** Runs on the source node. */
   void send(C cargo, Link link) throws IOException;

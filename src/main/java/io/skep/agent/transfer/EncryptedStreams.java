@@ -64,7 +64,7 @@ public final class EncryptedStreams {
     return writer;
   }
 
-  long written() {
+  long payloadBytesSent() {
     return written.get();
   }
 
@@ -111,23 +111,23 @@ public final class EncryptedStreams {
                 2L * buffer.length, size, HEADER_BYTES + MAX_PAYLOAD_BYTES + AesGcm.TAG_BYTES));
   }
 
-  private void writeToSocket(byte[] bytes, int length) throws BrokenLink {
+  private void writeToSocket(byte[] bytes, int length) throws PeerConnectionException {
     try {
       socket.getOutputStream().write(bytes, 0, length);
     } catch (IOException e) {
-      throw new BrokenLink(e);
+      throw new PeerConnectionException(e);
     }
   }
 
-  private void readFromSocket(byte[] bytes, int length) throws BrokenLink {
+  private void readFromSocket(byte[] bytes, int length) throws PeerConnectionException {
     int read;
     try {
       read = socket.getInputStream().readNBytes(bytes, 0, length);
     } catch (IOException e) {
-      throw new BrokenLink(e);
+      throw new PeerConnectionException(e);
     }
     if (read < length) {
-      throw new BrokenLink("the connection between the nodes was closed");
+      throw new PeerConnectionException("the connection between the nodes was closed");
     }
   }
 
@@ -254,8 +254,8 @@ public final class EncryptedStreams {
       return position < end;
     }
 
-    private static BrokenLink damaged() {
-      return new BrokenLink("data were changed on their way between the nodes");
+    private static PeerConnectionException damaged() {
+      return new PeerConnectionException("data were changed on their way between the nodes");
     }
   }
 }

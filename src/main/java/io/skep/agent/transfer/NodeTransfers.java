@@ -57,7 +57,7 @@ public final class NodeTransfers implements AutoCloseable {
     if (!transfers.containsKey(id)) {
       Carrier<?> carrier =
           carriers.stream()
-              .filter(it -> it.kind().isInstance(request.cargo()))
+              .filter(it -> it.cargoType().isInstance(request.cargo()))
               .findAny()
               .orElse(null);
       if (carrier == null || running().size() >= MAX_TRANSFERS) {

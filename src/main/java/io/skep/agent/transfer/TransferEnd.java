@@ -67,7 +67,7 @@ final class TransferEnd implements Link {
       String relay = request.ticket().relay();
       String errorPrefix =
           relay.equals(Ticket.LOCAL_RELAY) ? "" : "cannot reach the manager at " + relay + ": ";
-      fail(socket == null ? new BrokenLink(errorPrefix + e.getMessage()) : e);
+      fail(socket == null ? new PeerConnectionException(errorPrefix + e.getMessage()) : e);
     } finally {
       thread = null;
       if (!succeeded) {
@@ -81,7 +81,7 @@ final class TransferEnd implements Link {
   private <C extends Cargo> void runCarrier(EncryptedStreams opened, Carrier<C> carrier)
       throws IOException {
     streams = opened;
-    C cargo = carrier.kind().cast(request.cargo());
+    C cargo = carrier.cargoType().cast(request.cargo());
     if (request.sends()) {
       carrier.send(cargo, this);
     } else {
@@ -99,7 +99,7 @@ final class TransferEnd implements Link {
   /** Aborts the transfer, unless it has finished. Does not wait for its thread. */
   void cancel(String reason) {
     if (!ended.isDone()) {
-      fail(new BrokenLink(reason));
+      fail(new PeerConnectionException(reason));
       Optional.ofNullable(thread).ifPresent(Thread::interrupt);
       try (Socket _ = socket) {
         LOG.debug("closing the connection of {}", request.ticket());
@@ -128,10 +128,10 @@ final class TransferEnd implements Link {
     return new AgentAnswer.Transferred(
         doneBytes,
         totalBytes,
-        open == null ? 0 : open.written(),
+        open == null ? 0 : open.payloadBytesSent(),
         finished,
         error == null ? "" : Objects.requireNonNullElse(error.getMessage(), error.toString()),
-        error != null && BrokenLink.isCauseOf(error));
+        error != null && PeerConnectionException.isCauseOf(error));
   }
 
   @Override

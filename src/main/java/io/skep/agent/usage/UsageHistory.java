@@ -25,13 +25,13 @@ final class UsageHistory {
 
   private record SlotHistory(String task, UsageRing ring) {}
 
-  private final long interval;
+  private final long intervalMillis;
 
   /** Ordered from least to most recently sampled. */
   private final SequencedMap<Key, SlotHistory> slots = new LinkedHashMap<>();
 
-  UsageHistory(Duration interval) {
-    this.interval = interval.toMillis();
+  UsageHistory(Duration intervalMillis) {
+    this.intervalMillis = intervalMillis.toMillis();
   }
 
   synchronized void add(Key key, String task, long tick, float cores, float bytes) {
@@ -57,11 +57,11 @@ final class UsageHistory {
    * Answers a manager's query, with a series per slot, or per service if it asks for 0 slots. If
    * its clock differs from this node's by whole intervals, the samples are shifted to match.
    */
-  synchronized UsageReport report(AgentQuestion.ReadUsage query, long now) {
-    long end = query.end() + (now - query.now()) / interval * interval;
-    long oldest = Math.floorDiv(end - query.points() * query.step(), interval);
+  synchronized UsageReport report(AgentQuestion.ReadUsage query, long nowMillis) {
+    long end = query.end() + (nowMillis - query.now()) / intervalMillis * intervalMillis;
+    long oldest = Math.floorDiv(end - query.points() * query.step(), intervalMillis);
     Function<UsageRing, UsageReport.Points> points =
-        ring -> ring.points(interval, end, query.step(), query.points());
+        ring -> ring.downsample(intervalMillis, end, query.step(), query.points());
     Set<String> requested = Set.copyOf(query.services());
     UsageRing total = new UsageRing(oldest);
     Map<String, UsageRing> services = new TreeMap<>();

@@ -39,7 +39,7 @@ public final class UsageSampler {
       UsageHistory.Key key, @Nullable String container, @Nullable Sample last) {}
 
   private final UsageSettings settings;
-  private final Function<String, Optional<ContainerUsage>> engine; // by container ID
+  private final Function<String, Optional<ContainerUsage>> readUsage; // by container ID
   private final InstantSource clock;
   private final UsageHistory history;
   private final Map<TaskId, TrackedTask> tasks = new ConcurrentHashMap<>();
@@ -47,10 +47,10 @@ public final class UsageSampler {
 
   public UsageSampler(
       UsageSettings settings,
-      Function<String, Optional<ContainerUsage>> engine,
+      Function<String, Optional<ContainerUsage>> readUsage,
       InstantSource clock) {
     this.settings = settings;
-    this.engine = engine;
+    this.readUsage = readUsage;
     this.clock = clock;
     this.history = new UsageHistory(settings.interval());
   }
@@ -90,7 +90,7 @@ public final class UsageSampler {
   }
 
   /** Returns the time until the next sample is due. */
-  public Duration untilNext() {
+  public Duration untilNextSample() {
     long interval = settings.interval().toMillis();
     // Aim slightly late, so that an early timer does not sample the same tick again.
     return Duration.ofMillis(interval - Math.floorMod(clock.millis(), interval) + interval / 20);
@@ -113,13 +113,13 @@ public final class UsageSampler {
   private void sample(TaskId id, TrackedTask task, long tick) {
     Sample last = task.last();
     String container = task.container();
-    long ticksBetween = last != null && last.usage().costly() ? ENGINE_POLL_TICKS : 1;
+    long ticksBetween = last != null && last.usage().fromEngineApi() ? ENGINE_POLL_TICKS : 1;
     if (container == null
         || (last != null && tick >= last.tick() && tick < last.tick() + ticksBetween)) {
       return;
     }
     try {
-      engine
+      readUsage
           .apply(container)
           .ifPresent(usage -> recordSample(id, task, new Sample(clock.instant(), tick, usage)));
     } catch (EngineException e) {

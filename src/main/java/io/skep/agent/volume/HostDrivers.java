@@ -32,7 +32,7 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
   public List<DriverPaths> pluginPaths() {
     return plugins().stream()
         .filter(plugin -> plugin.enabled() && plugin.types().contains(CSI_NODE_TYPE))
-        .map(plugin -> ofPlugin(plugin.name()))
+        .map(plugin -> pathsOfPlugin(plugin.name()))
         .toList();
   }
 
@@ -54,11 +54,11 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
             .filter(each -> CsiInfo.sameDriver(each.getKey(), name))
             .findFirst()
             .map(each -> DriverPaths.ofSocket(each.getKey(), each.getValue(), settings.folder()))
-            .orElseGet(() -> ofPlugin(name)),
+            .orElseGet(() -> pathsOfPlugin(name)),
         deadline);
   }
 
-  private DriverPaths ofPlugin(String name) {
+  private DriverPaths pathsOfPlugin(String name) {
     EnginePlugin plugin =
         plugins().stream()
             .filter(each -> each.isNamed(name))

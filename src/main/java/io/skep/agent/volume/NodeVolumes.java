@@ -84,7 +84,7 @@ public final class NodeVolumes {
     return descriptions.hasPendingDriver();
   }
 
-  public List<String> errors() {
+  public List<String> driverErrors() {
     return descriptions.errors();
   }
 
@@ -228,7 +228,7 @@ public final class NodeVolumes {
   }
 
   /** Unmounts all volumes, best effort, when the node leaves the swarm and has no tasks left. */
-  public void leave() {
+  public void unmountAll() {
     List<VolumeHandle> mounted;
     synchronized (this) {
       mounted = volumes.values().stream().flatMap(each -> Stream.ofNullable(each.handle)).toList();

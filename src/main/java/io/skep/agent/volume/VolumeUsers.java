@@ -49,8 +49,10 @@ record VolumeUsers(Engine engine) {
   }
 
   private List<ContainerView> containersUsing(VolumeId volume, Predicate<TaskId> isAffected) {
-    return engine.list(Collections.singletonMap(TaskLabels.VOLUMES, null)).stream()
-        .filter(each -> each.labels().getOrDefault(TaskLabels.VOLUMES, "").contains(volume.value()))
+    return engine.list(Collections.singletonMap(TaskLabels.CLUSTER_VOLUMES, null)).stream()
+        .filter(
+            each ->
+                each.labels().getOrDefault(TaskLabels.CLUSTER_VOLUMES, "").contains(volume.value()))
         .filter(
             each ->
                 isAffected.test(new TaskId(each.labels().getOrDefault(TaskLabels.TASK_ID, "none"))))

@@ -9,7 +9,7 @@ import io.skep.api.exec.ContainerReferences;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.exec.TaskProxy;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
@@ -40,7 +40,7 @@ public final class AccessControl implements RequestFilter {
   private static final int MAX_PUBLIC_BODY_BYTES = 4096;
 
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Identities identities;
   private final TaskProxy tasks;
   private final ContainerNames names;
@@ -53,7 +53,7 @@ public final class AccessControl implements RequestFilter {
   public AccessControl(
       SwarmLifecycle lifecycle, Identities identities, TaskProxy tasks, EngineProxy engine) {
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
     this.identities = identities;
     this.tasks = tasks;
     this.names = new ContainerNames(tasks.engines());
@@ -100,7 +100,7 @@ public final class AccessControl implements RequestFilter {
       references.resolve(request);
       return;
     }
-    ActiveSwarm swarm = trusted ? lifecycle.manager().orElse(null) : gate.manager();
+    ActiveSwarm swarm = trusted ? lifecycle.activeSwarm().orElse(null) : gate.activeSwarm();
     if (swarm == null) {
       references.resolve(request);
       return;
@@ -118,15 +118,16 @@ public final class AccessControl implements RequestFilter {
       // for dry runs that accept stale data: local networks and such dry runs must work without a
       // leader.
       boolean acceptsStale =
-          ApprovalFilter.isDryRun(request, rule) && Gate.acceptsStale(request.head().headers());
-      if (rule.kind().isShared() && rule.kind() != Kind.NETWORK && !acceptsStale) {
-        ApiException.await(Gate.upToDate(lifecycle));
+          ApprovalFilter.isDryRun(request, rule)
+              && ManagerGate.acceptsStale(request.head().headers());
+      if (rule.kind().isSwarmScoped() && rule.kind() != Kind.NETWORK && !acceptsStale) {
+        ApiException.await(ManagerGate.upToDate(lifecycle));
       }
       approvals.require(
           request, rule, swarm, RequestReaders.read(request, rule, swarm, container, Rights.ALL));
     }
     if (rule.scope() == Scope.APPROVAL) {
-      ApprovalFilter.queueDecision(request, rule); // Waits for requests using the approval.
+      ApprovalFilter.markAsDecision(request, rule); // Waits for requests using the approval.
     }
     Optional<ApiResponse> composeResponse =
         compose.intercept(
@@ -148,7 +149,7 @@ public final class AccessControl implements RequestFilter {
           request,
           rule,
           container,
-          lifecycle.node(),
+          lifecycle.localNodeId(),
           trusted && container != null && tasks.engines().isLocal(container.node()));
     }
     if (container != null) {
@@ -170,18 +171,18 @@ public final class AccessControl implements RequestFilter {
     Optional<Principal> client = lookup.get();
     if (client.filter(identities::isTrusted).isEmpty()) {
       // Catch up with the leader, so that a grant or revocation on any manager applies immediately.
-      ApiException.await(Gate.upToDate(lifecycle));
+      ApiException.await(ManagerGate.upToDate(lifecycle));
       client = lookup.get();
     }
     Principal principal =
         client.orElseThrow(() -> refuse(request, 401, log.unauthorizedMessage(request)));
     request.actAs(principal);
-    String credential = Identities.credential(request.peer(), headers);
+    String credential = Identities.fingerprint(request.peer(), headers);
     if (request.target().segments().equals(List.of("containers", "create"))) {
       request.setHeader(CREDENTIAL_HEADER, credential);
     }
     if (!credential.isEmpty()) {
-      request.continueWhile(() -> lookup.get().isPresent());
+      request.abortUnless(() -> lookup.get().isPresent());
     }
   }
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.skep.api.exec.ExecConfig;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -14,7 +14,7 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Router;
 import io.skep.api.record.AuditDetails;
 import io.skep.api.resource.ErrorResponses;
-import io.skep.audit.record.RecordIntake;
+import io.skep.audit.record.AuditRecordWriter;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.model.Approved;
@@ -23,7 +23,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Feature;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -57,9 +57,9 @@ public final class AccessLog {
   private final Semaphore refusalPermits = new Semaphore(16);
 
   private final ExpiredCredentials expiredCredentials = new ExpiredCredentials();
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public AccessLog(Gate gate) {
+  public AccessLog(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -88,7 +88,7 @@ public final class AccessLog {
   String unauthorizedMessage(IncomingRequest request) {
     try {
       return expiredCredentials
-          .explain(gate.manager(), request.peer(), request.head().headers(), Instant.now())
+          .explain(gate.activeSwarm(), request.peer(), request.head().headers(), Instant.now())
           .map(why -> why + ": " + CREDENTIAL_REQUIRED)
           .orElse(CREDENTIAL_REQUIRED);
     } catch (ApiException noManager) {
@@ -128,8 +128,8 @@ public final class AccessLog {
     if (accessKind(rule).isEmpty()) {
       return;
     }
-    ActiveSwarm swarm = gate.manager();
-    boolean hasRequestRecords = swarm.view().current().allows(Feature.REQUEST_RECORDS);
+    ActiveSwarm swarm = gate.activeSwarm();
+    boolean hasRequestRecords = swarm.view().current().supports(Feature.REQUEST_RECORDS);
     if (isHostAdmin && (hasRequestRecords || swarm.leader().staleReason().isPresent())) {
       return;
     }
@@ -170,7 +170,8 @@ public final class AccessLog {
             ? Objects.requireNonNullElse(exec.cmd(), List.of())
             : request.query().all(action.equals("kill") ? "signal" : "path");
     String name = container == null ? rule.objectName(request.target()) : container.name();
-    String service = container == null ? "" : OneOff.owner(container.task().serviceId()).value();
+    String service =
+        container == null ? "" : OneOffNames.originService(container.task().serviceId()).value();
     if (!hasRequestRecords) {
       return new ContainerEntered(action, name, service, command);
     }
@@ -208,8 +209,8 @@ public final class AccessLog {
   }
 
   private CompletionStage<ApiResponse> write(ApiRequest request) {
-    Note note = InternalRequest.read(request, Note.class);
-    ActiveSwarm swarm = gate.manager();
+    Note note = InternalRequest.parseBody(request, Note.class);
+    ActiveSwarm swarm = gate.activeSwarm();
     Meta meta =
         new Meta(
             request.receivedAt(),
@@ -217,22 +218,22 @@ public final class AccessLog {
             Cause.command(request.id(), note.request()),
             note.approved());
     if (note.refusal() != null) {
-      swarm.refusals().refused(meta, EntityKind.ACCESS, note.request(), note.refusal());
+      swarm.refusals().recordRefusal(meta, EntityKind.ACCESS, note.request(), note.refusal());
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
-    if (note.entered() != null && !swarm.view().current().allows(Feature.EXEC_RECORDS)) {
+    if (note.entered() != null && !swarm.view().current().supports(Feature.EXEC_RECORDS)) {
       recordAsRefusal(swarm, meta, note.entered());
     }
     return (note.entered() != null
-            ? swarm.commands().exec(entityOf(swarm, note.entered()), note.entered(), meta)
-            : swarm.commands().access(Objects.requireNonNull(note.asked()), meta))
+            ? swarm.commands().recordExec(entityIdFor(swarm, note.entered()), note.entered(), meta)
+            : swarm.commands().changeAccess(Objects.requireNonNull(note.asked()), meta))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(done -> ApiResponse.empty(204));
   }
 
   /** Returns the ID to store the event under: one per task for some actions, else a new one. */
-  private static String entityOf(ActiveSwarm swarm, ContainerEntered entered) {
-    return RecordIntake.sharedEntity(
+  private static String entityIdFor(ActiveSwarm swarm, ContainerEntered entered) {
+    return AuditRecordWriter.sharedEntityId(
             entered.action(), Objects.requireNonNullElse(entered.task(), ""))
         .orElseGet(swarm.ids()::next);
   }
@@ -243,7 +244,7 @@ public final class AccessLog {
         sanitize((entered.action() + " " + String.join(" ", entered.command())).strip());
     swarm
         .refusals()
-        .refused(
+        .recordRefusal(
             meta,
             EntityKind.EXEC,
             sanitize(entered.container()),

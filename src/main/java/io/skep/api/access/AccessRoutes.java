@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Rule;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -40,9 +40,9 @@ public final class AccessRoutes {
   private static final String PATH = "/skep/v1/access";
   private static final long MAX_TTL_SECONDS = Duration.ofDays(3650).toSeconds();
 
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public AccessRoutes(Gate gate) {
+  public AccessRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -53,7 +53,8 @@ public final class AccessRoutes {
         writeHandler(
             (request, response) -> {
               RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
-              return new AccessEnabled(ca.certificate(), gate.manager().secrets().seal(ca.key()));
+              return new AccessEnabled(
+                  ca.certificate(), gate.activeSwarm().secretBox().seal(ca.key()));
             }));
     routes.post(PATH + "/rotate-ca", writeHandler(this::rotateCa));
     routes.post(
@@ -95,11 +96,11 @@ public final class AccessRoutes {
   }
 
   private Policy policy() {
-    return gate.manager().view().current().policy();
+    return gate.activeSwarm().view().current().policy();
   }
 
   private Handler readHandler(Function<ApiRequest, JsonNode> response) {
-    return gate.localRead(
+    return gate.onThisNode(
         request ->
             CompletableFuture.completedFuture(ApiResponse.json(200, response.apply(request))));
   }
@@ -108,9 +109,9 @@ public final class AccessRoutes {
   private Handler writeHandler(BiFunction<ApiRequest, ObjectNode, AccessEvent> change) {
     return gate.onLeader(
         request -> {
-          ActiveSwarm swarm = gate.manager();
+          ActiveSwarm swarm = gate.activeSwarm();
           ObjectNode response = Json.object();
-          return Mutations.run(
+          return Mutations.runAudited(
               swarm,
               request,
               EntityKind.ACCESS,
@@ -118,7 +119,8 @@ public final class AccessRoutes {
               () ->
                   swarm
                       .commands()
-                      .access(change.apply(request, response), ErrorResponses.meta(request))
+                      .changeAccess(
+                          change.apply(request, response), ErrorResponses.commandMeta(request))
                       .thenAccept(ErrorResponses::requireDone)
                       .thenApply(done -> ApiResponse.json(200, response)));
         });
@@ -140,7 +142,7 @@ public final class AccessRoutes {
     }
     RootCa ca = RootCa.create(request.receivedAt(), new SecureRandom());
     response.put("ca", ca.certificate()).putPOJO("revoked", holders);
-    return new ClientCaReplaced(ca.certificate(), gate.manager().secrets().seal(ca.key()));
+    return new ClientCaReplaced(ca.certificate(), gate.activeSwarm().secretBox().seal(ca.key()));
   }
 
   private AccessEvent issueCredential(ApiRequest request, ObjectNode response) {
@@ -155,7 +157,7 @@ public final class AccessRoutes {
           400,
           "ttlSeconds: %s (expected: 1 to %d)".formatted(body.path("ttlSeconds"), MAX_TTL_SECONDS));
     }
-    String id = gate.manager().ids().next();
+    String id = gate.activeSwarm().ids().next();
     String subject = body.path("subject").asText();
     Instant expiresAt = request.receivedAt().plusSeconds(seconds);
     response.put("id", id).put("expires", expiresAt.toString()).put("ca", ca.certificate());
@@ -166,7 +168,7 @@ public final class AccessRoutes {
     }
     try {
       String certificate =
-          CertificateAuthority.of(ca.certificate(), ClientCaKey.decrypt(gate.manager(), ca))
+          CertificateAuthority.of(ca.certificate(), ClientCaKey.decrypt(gate.activeSwarm(), ca))
               .signForApi(
                   body.path("request").asText(),
                   subject,

@@ -38,9 +38,9 @@ record ApprovalFilter(ApprovalLog log) {
   /** Whether the route can need approval. Reads and the follow-up calls of an exec never do. */
   static boolean appliesTo(RouteRule rule) {
     return rule.scope() == Scope.CONTAINER
-        ? rule.recording() == RecordingMode.ENTRY
+        ? rule.recording() == RecordingMode.CONTAINER_ACCESS
         // shared: belongs to the swarm, not to one host
-        : rule.kind().isShared() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
+        : rule.kind().isSwarmScoped() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
   }
 
   static boolean isDryRun(IncomingRequest request, RouteRule rule) {
@@ -82,7 +82,7 @@ record ApprovalFilter(ApprovalLog log) {
         approvalId(
             swarm, ca, actions.approvalIdentity(request, request.target().rawQuery()), actions);
     Approval approval = policy.approval(id, Instant.now()).orElse(null);
-    boolean isSingleUse = swarm.view().current().allows(Feature.APPROVAL_ENDS);
+    boolean isSingleUse = swarm.view().current().supports(Feature.ENDING_APPROVALS);
     if (approval == null || approval.state() != Approval.State.APPROVED) {
       ApiException.await(
           log.write(
@@ -97,12 +97,13 @@ record ApprovalFilter(ApprovalLog log) {
       throw new ApiException(
           403,
           "this needs a second person, who runs 'skep access approve %s'; then repeat the command%s"
-              .formatted(id, approval == null ? "" : previousOutcome(approval)));
+              .formatted(id, approval == null ? "" : lastOutcomeSuffix(approval)));
     }
     if (isSingleUse) {
       Approved approved = new Approved(id, Objects.requireNonNull(approval.approver()));
       boolean isLogged =
-          (rule.recording() == RecordingMode.EVENTS || rule.recording() == RecordingMode.EITHER)
+          (rule.recording() == RecordingMode.BY_EVENTS
+                  || rule.recording() == RecordingMode.BY_EVENTS_OR_NODE)
               && actions.effect() != Effect.BY_ENGINE;
       if (!isLogged) {
         consumeInAdvance(request, id, swarm);
@@ -113,7 +114,7 @@ record ApprovalFilter(ApprovalLog log) {
 
   /** Drops cluster-volume actions during an upgrade, because older nodes lack that kind. */
   private static List<Action> storableActions(List<Action> actions, ActiveSwarm swarm) {
-    return swarm.view().current().allows(Feature.CLUSTER_VOLUMES)
+    return swarm.view().current().supports(Feature.CLUSTER_VOLUMES)
         ? actions
         : actions.stream().filter(each -> each.kind() != Kind.CLUSTER_VOLUME).toList();
   }
@@ -170,7 +171,7 @@ record ApprovalFilter(ApprovalLog log) {
   }
 
   /** Makes an approve, reject or withdraw request wait for any request using that approval. */
-  static void queueDecision(IncomingRequest request, RouteRule rule) {
+  static void markAsDecision(IncomingRequest request, RouteRule rule) {
     String id = rule.objectName(request.target());
     if (id.matches("[0-9a-f]{1,64}")) {
       request.setApproval(
@@ -178,7 +179,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
   }
 
-  private static String previousOutcome(Approval approval) {
+  private static String lastOutcomeSuffix(Approval approval) {
     return switch (approval.state()) {
       case PENDING, APPROVED -> "";
       case USED -> " (its last approval is used up)";

@@ -1,7 +1,7 @@
 package io.skep.api.access;
 
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.IncomingRequest;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Has the leader log an approval, a second person's consent to an API request: when it is
  * requested, used, or "returned" (valid again, as Docker Engine refused the attempt).
  */
-record ApprovalLog(Gate gate, AccessLog accessLog) {
+record ApprovalLog(ManagerGate gate, AccessLog accessLog) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "approval";
 
   /** The message to the leader. Exactly one of {@code used} and {@code returned} is set. */
@@ -28,7 +28,7 @@ record ApprovalLog(Gate gate, AccessLog accessLog) {
       String request, @Nullable ApprovalUsed used, @Nullable ApprovalReturned returned) {}
 
   /** Adds the internal route on which the leader receives the messages of other managers. */
-  static void addTo(Router.Builder routes, Gate gate) {
+  static void addTo(Router.Builder routes, ManagerGate gate) {
     routes.post(PATH, gate.onLeader(request -> store(gate, request)));
   }
 
@@ -52,14 +52,15 @@ record ApprovalLog(Gate gate, AccessLog accessLog) {
     return InternalRequest.send(gate, request.principal(), PATH, step, local -> store(gate, local));
   }
 
-  private static CompletionStage<ApiResponse> store(Gate gate, ApiRequest request) {
-    Step step = InternalRequest.read(request, Step.class);
+  private static CompletionStage<ApiResponse> store(ManagerGate gate, ApiRequest request) {
+    Step step = InternalRequest.parseBody(request, Step.class);
     Meta meta =
         new Meta(
             request.receivedAt(), request.principal(), Cause.command(request.id(), step.request()));
-    return gate.manager()
+    return gate.activeSwarm()
         .commands()
-        .access(step.used() != null ? step.used() : Objects.requireNonNull(step.returned()), meta)
+        .changeAccess(
+            step.used() != null ? step.used() : Objects.requireNonNull(step.returned()), meta)
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(done -> ApiResponse.empty(204));
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Rights;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -31,7 +31,7 @@ import java.util.function.Function;
  * The routes that list, approve, reject and withdraw API requests which need a second person's
  * approval. {@code Approval.asked()} is the event that requested the approval.
  */
-record ApprovalRoutes(Gate gate) {
+record ApprovalRoutes(ManagerGate gate) {
   private static final String PATH = "/skep/v1/access/approvals";
 
   /** Adds the routes that the leader answers. */
@@ -55,7 +55,7 @@ record ApprovalRoutes(Gate gate) {
   void addReadRoutes(Router.Builder routes, Identities identities) {
     routes.get(
         PATH,
-        gate.localRead(
+        gate.onThisNode(
             request ->
                 CompletableFuture.completedFuture(
                     ApiResponse.json(200, list(request, identities.rights(request.principal()))))));
@@ -76,9 +76,9 @@ record ApprovalRoutes(Gate gate) {
   private Handler decisionHandler(Function<ApiRequest, AccessEvent> toEvent) {
     return gate.onLeader(
         request -> {
-          ActiveSwarm swarm = gate.manager();
+          ActiveSwarm swarm = gate.activeSwarm();
           String id = request.variable("id");
-          return Mutations.run(
+          return Mutations.runAudited(
               swarm,
               request,
               EntityKind.ACCESS,
@@ -86,7 +86,7 @@ record ApprovalRoutes(Gate gate) {
               () ->
                   swarm
                       .commands()
-                      .access(toEvent.apply(request), ErrorResponses.meta(request))
+                      .changeAccess(toEvent.apply(request), ErrorResponses.commandMeta(request))
                       .thenAccept(ErrorResponses::requireDone)
                       .thenApply(
                           done -> {
@@ -102,7 +102,7 @@ record ApprovalRoutes(Gate gate) {
   private ArrayNode list(ApiRequest request, Rights rights) {
     ArrayNode list = Json.object().arrayNode();
     for (Approval each :
-        gate.manager().view().current().policy().approvals().values().stream()
+        gate.activeSwarm().view().current().policy().approvals().values().stream()
             .filter(each -> request.receivedAt().isBefore(each.expiresAt()))
             .filter(each -> each.isOpen() || request.query().flag("all"))
             .sorted(Comparator.comparing(each -> each.asked().time()))

@@ -8,7 +8,7 @@ import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.swarm.SwarmSpec;
 import io.skep.state.SwarmView;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class ChangeDescriptions {
   /** Returns one line for each field that differs; {@code before} is null for a new object. */
   static List<String> between(SwarmView view, @Nullable Object before, Object after) {
     JsonNode old = before == null ? Json.object() : DockerMapper.tree(before);
-    return Differences.of(Masking.ON, view).between(old, DockerMapper.tree(after)).stream()
+    return Differences.of(SecretMasking.ON, view).between(old, DockerMapper.tree(after)).stream()
         .map(Difference::text)
         .toList();
   }
@@ -54,7 +54,7 @@ final class ChangeDescriptions {
             value.isNull()
                 || value.asText().equals("false")
                 || (value.isTextual() && value.asText().isEmpty()));
-    return Masking.ON.maskCommandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
+    return SecretMasking.ON.maskCommandLine(Objects.requireNonNullElse(exec.cmd(), List.of()))
         + (variables.isEmpty() ? "" : " with the variables " + String.join(", ", variables))
         + (options.isEmpty() ? "" : " " + options);
   }

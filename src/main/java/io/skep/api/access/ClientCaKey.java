@@ -9,10 +9,10 @@ final class ClientCaKey {
   private ClientCaKey() {}
 
   /** Throws {@link ApiException} 409 if the key was encrypted by another swarm. */
-  static String decrypt(ActiveSwarm swarm, AccessEnabled ca) {
+  static String decrypt(ActiveSwarm swarm, AccessEnabled caEvent) {
     try {
-      return swarm.secrets().decrypt(ca.key());
-    } catch (IllegalStateException sealedByAnother) {
+      return swarm.secretBox().decrypt(caEvent.key());
+    } catch (IllegalStateException encryptedByAnother) {
       throw new ApiException(
           409,
           "this swarm lacks the key of its client CA, as it was restored from an export: run"

@@ -11,8 +11,8 @@ import io.skep.api.resource.ObjectLookup;
 import io.skep.api.run.RunRoutes;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
-import io.skep.model.OneOff;
-import io.skep.model.display.Masking;
+import io.skep.model.OneOffNames;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.orchestrator.oneoff.RunRequest;
@@ -28,14 +28,14 @@ final class ContainerAccessRequests {
   static RequestActions container(RequestContext context) {
     String content = context.rule().method().equals("PUT") ? ", with any content" : "";
     return context.container() == null
-        ? ofPlainContainer(context)
+        ? ofStandalone(context)
         : ofTask(context, context.container(), false)
             .describedAs(context.request().target().rawQuery() + content);
   }
 
   static RequestActions exec(RequestContext context) throws IOException {
     if (context.container() == null) {
-      return ofPlainContainer(context);
+      return ofStandalone(context);
     }
     ExecConfig exec = ExecConfig.of(context.request());
     return ofTask(context, context.container(), exec.privileged())
@@ -47,7 +47,7 @@ final class ContainerAccessRequests {
    * into the query, so that the request fails if the spec changes after authorization.
    */
   static RequestActions run(RequestContext context) throws IOException {
-    LabelledObject found = context.pinObject();
+    LabelledObject found = context.resolveObject();
     IncomingRequest request = context.request();
     RunRequest run = RunRoutes.parseRequest(request.json());
     Service service = ObjectLookup.service(context.view(), found.id()).value();
@@ -57,16 +57,18 @@ final class ContainerAccessRequests {
     ViewReferences references = new ViewReferences(context.view(), context.rights());
     String details = run.details().isEmpty() ? "" : " " + run.details();
     return context
-        .on(found)
-        .requiring(RequiredActions.toEnter(service.spec(), task, found.labels(), false, references))
-        .describedAs(Masking.ON.maskCommandLine(run.cmd()) + details)
+        .actionsOn(found)
+        .requiring(RequiredActions.toExec(service.spec(), task, found.labels(), false, references))
+        .describedAs(SecretMasking.ON.maskCommandLine(run.cmd()) + details)
         .withApprovalKey(
             Json.line(List.of(run.cmd(), run.env(), run.details(), task)).utf8String());
   }
 
-  private static RequestActions ofPlainContainer(RequestContext context) {
+  private static RequestActions ofStandalone(RequestContext context) {
     boolean isExec = context.rule().verbs().contains(Verb.EXEC);
-    return context.onAll().requiring(isExec ? RequiredActions.toEnterPlainContainer() : List.of());
+    return context
+        .actionsOnAll()
+        .requiring(isExec ? RequiredActions.toEnterStandalone() : List.of());
   }
 
   private static RequestActions ofTask(
@@ -82,11 +84,11 @@ final class ContainerAccessRequests {
     ServiceSpec service =
         context
             .view()
-            .service(OneOff.owner(task.serviceId()))
+            .service(OneOffNames.originService(task.serviceId()))
             .map(each -> each.value().spec())
             .orElse(null);
     return routeActions.requiring(
-        RequiredActions.toEnter(
+        RequiredActions.toExec(
             service,
             task.spec(),
             labels,

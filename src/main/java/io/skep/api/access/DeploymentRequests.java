@@ -19,8 +19,8 @@ import io.skep.entity.deployment.ServiceStep;
 import io.skep.model.Cause;
 import io.skep.model.Decrypter;
 import io.skep.model.Meta;
-import io.skep.model.display.Masking;
 import io.skep.model.display.PlainText;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.stack.ProjectOrigin;
 import io.skep.orchestrator.deploy.draft.Draft;
 import io.skep.orchestrator.deploy.draft.DraftPermissions;
@@ -116,11 +116,11 @@ final class DeploymentRequests {
             actions.isEmpty() ? context.rule().actions(Kind.SERVICE, deployment.labels()) : actions)
         .withChanges(
             List.of(rollsBack ? "take the deployment back" : "stop the deployment where it is"))
-        .harmlessIf(isAuthor && rollsBack);
+        .needsNoApprovalIf(isAuthor && rollsBack);
   }
 
   /** Reading a deployment's output needs rights for the service that failed. */
-  static RequestActions output(RequestContext context) {
+  static RequestActions readOutput(RequestContext context) {
     Deployment deployment = pinDeployment(context).value();
     Map<String, String> labels =
         Optional.ofNullable(deployment.failure())
@@ -162,22 +162,23 @@ final class DeploymentRequests {
           String neededFor = needs.getOrDefault(action, "");
           ViewReferences.ObjectName used = references.used().get(action);
           return used == null
-                  || draft.compared().stream().anyMatch(each -> each.name().equals(neededFor))
+                  || draft.comparedObjects().stream()
+                      .anyMatch(each -> each.name().equals(neededFor))
               ? neededFor
               : used.name();
         };
-    AuthorizedDraft.attachTo(context.request(), drafter, draft, hiddenParts(context, draft));
+    AuthorizedDraft.attachTo(context.request(), drafter, draft, unreadableParts(context, draft));
     // Identify the approval by the plan and the contents, not by the body: a pipeline that runs
     // again may send other paths and newer credentials.
-    String contents = contents(draft, context.swarm().secrets());
+    String contents = contents(draft, context.swarm().secretBox());
     return RequestActions.forObject(DeploymentSummary.title(draft.spec()))
         .requiring(List.copyOf(needs.keySet()), name)
-        .withChanges(new DraftJson(draft, Masking.ON).lines())
+        .withChanges(new DraftJson(draft, SecretMasking.ON).lines())
         .withApprovalKey(String.join("\n", draft.fingerprint(), draft.spec().toString(), contents))
-        .harmlessIf(!draft.problems().isEmpty() || !draft.changes().hasChanges());
+        .needsNoApprovalIf(!draft.problems().isEmpty() || !draft.changes().hasChanges());
   }
 
-  private static List<Hidden> hiddenParts(RequestContext context, Draft draft) {
+  private static List<Hidden> unreadableParts(RequestContext context, Draft draft) {
     return Stream.of(Hidden.values())
         .filter(each -> !actionsToSee(each, draft).stream().allMatch(context.rights()::allows))
         .toList();
@@ -187,7 +188,7 @@ final class DeploymentRequests {
     return switch (part) {
       case CONTAINERS -> List.of(new Action(Verb.READ, Kind.CONTAINER));
       case VOLUMES -> List.of(new Action(Verb.USE, Kind.VOLUME));
-      case SERVICES -> DraftPermissions.toReadStack(draft);
+      case SERVICES -> DraftPermissions.toReadServices(draft);
     };
   }
 

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class ExpiredCredentials {
   private final Map<String, CredentialIssued> issued = new HashMap<>();
   private final Map<String, Instant> revoked = new HashMap<>();
-  private @Nullable ActiveSwarm source;
+  private @Nullable ActiveSwarm lastSwarm;
   private long lastSequenceNr;
 
   /** Returns why the client's credential is invalid; empty if it is valid or was never issued. */
   Optional<String> explain(ActiveSwarm swarm, ApiPeer peer, Headers headers, Instant now) {
-    return Optional.of(Identities.credential(peer, headers))
+    return Optional.of(Identities.fingerprint(peer, headers))
         .filter(fingerprint -> !fingerprint.isEmpty())
         .flatMap(fingerprint -> explain(swarm, fingerprint, now));
   }
@@ -59,8 +59,8 @@ final class ExpiredCredentials {
   }
 
   private void catchUp(ActiveSwarm swarm) {
-    if (!swarm.equals(source)) {
-      source = swarm;
+    if (!swarm.equals(lastSwarm)) {
+      lastSwarm = swarm;
       lastSequenceNr = 0;
       issued.clear();
       revoked.clear();

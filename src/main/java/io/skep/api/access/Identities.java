@@ -36,7 +36,7 @@ public final class Identities {
   private static final String ADMIN = "admin";
 
   /** Root and the daemon's user are always admins, because they can read the keys on disk. */
-  private static final List<String> OWNERS =
+  private static final List<String> HOST_ADMINS =
       List.of("unix:root", "unix:" + System.getProperty("user.name"));
 
   private final SwarmLifecycle lifecycle;
@@ -83,11 +83,14 @@ public final class Identities {
   }
 
   Policy policy() {
-    return lifecycle.manager().map(swarm -> swarm.view().current().policy()).orElse(Policy.NONE);
+    return lifecycle
+        .activeSwarm()
+        .map(swarm -> swarm.view().current().policy())
+        .orElse(Policy.NONE);
   }
 
-  static boolean isOwner(Principal client) {
-    return OWNERS.contains(client.subject());
+  static boolean isHostAdmin(Principal client) {
+    return HOST_ADMINS.contains(client.subject());
   }
 
   /**
@@ -95,7 +98,7 @@ public final class Identities {
    * clients of the unix socket (kind "user") and of the plain TCP port (kind "tcp") are.
    */
   boolean isTrusted(Principal client) {
-    return isOwner(client)
+    return isHostAdmin(client)
         || ADMIN.equals(taskRoles.get(client))
         || (Set.of("user", "tcp").contains(client.kind())
             && policy().ca() == null
@@ -149,7 +152,7 @@ public final class Identities {
   }
 
   /** Returns the fingerprint of the credential that {@link #authenticate} uses; "" for none. */
-  static String credential(ApiPeer peer, Headers headers) {
+  static String fingerprint(ApiPeer peer, Headers headers) {
     return tokenFingerprint(headers)
         .or(() -> Optional.ofNullable(peer.certificate()).map(Tokens::fingerprint))
         .orElse(peer.credential());

@@ -62,7 +62,7 @@ record LabelledObject(String id, String name, Map<String, String> labels) {
 
   /** Returns a task with the name and the current labels of its service. */
   static LabelledObject task(SwarmView view, String id, Task task) {
-    return of(id, task.serviceName(), ReadableViews.labels(view, task));
+    return of(id, task.serviceName(), ReadableViews.serviceLabels(view, task));
   }
 
   private static <K> LabelledObject of(Found<K, SealedPayload> found) {

@@ -27,37 +27,37 @@ final class ObjectRequests {
   private ObjectRequests() {}
 
   static RequestActions updateNode(RequestContext context) throws IOException {
-    LabelledObject node = context.pinObjectToUpdate();
+    LabelledObject node = context.resolveForUpdate();
     NodeSpec old = ObjectLookup.node(context.view(), node.id()).value().spec();
-    NodeSpec sent = NodeRoutes.parseSpec(context.request().json());
+    NodeSpec requested = NodeRoutes.parseSpec(context.request().json());
     return context
-        .onUpdated(node, sent.labels())
-        .requiring(RequiredActions.toChange(old, sent))
-        .withChanges(ChangeDescriptions.between(context.view(), old, sent))
-        .harmlessIf(old.equals(sent));
+        .actionsOnUpdated(node, requested.labels())
+        .requiring(RequiredActions.toChange(old, requested))
+        .withChanges(ChangeDescriptions.between(context.view(), old, requested))
+        .needsNoApprovalIf(old.equals(requested));
   }
 
   /** Moving local volumes needs read access to all services: it may stop, or name, any task. */
-  static RequestActions moveData(RequestContext context) throws IOException {
+  static RequestActions moveVolumes(RequestContext context) throws IOException {
     return context
-        .on(context.pinObject())
+        .actionsOn(context.resolveObject())
         .requiring(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
         .describedAs("move local volumes: " + context.request().body().utf8String());
   }
 
   static RequestActions updateSwarm(RequestContext context) throws IOException {
     return context.request().body().isEmpty()
-        ? RequestReaders.plain(context)
+        ? RequestReaders.readDefault(context)
         : context
-            .onAll()
+            .actionsOnAll()
             .withChanges(ChangeDescriptions.ofSwarm(context.view(), context.request()));
   }
 
   static RequestActions createNetwork(RequestContext context) throws IOException {
-    NetworkRequest sent = DockerMapper.read(context.request().json(), NetworkRequest.class);
-    NetworkSpec spec = sent.spec();
-    RequestActions routeActions = context.onNew(String.valueOf(spec.name()), spec.labels());
-    return sent.hasSwarmScope()
+    NetworkRequest requested = DockerMapper.read(context.request().json(), NetworkRequest.class);
+    NetworkSpec spec = requested.spec();
+    RequestActions routeActions = context.actionsOnNew(String.valueOf(spec.name()), spec.labels());
+    return requested.hasSwarmScope()
         ? routeActions.requiring(RequiredActions.toChange(spec))
         : routeActions
             .requiring(RequiredActions.toChangeLocalNetwork(spec.labels()))
@@ -66,25 +66,28 @@ final class ObjectRequests {
 
   static RequestActions removeNetwork(RequestContext context) {
     try {
-      LabelledObject network = context.pinObject();
+      LabelledObject network = context.resolveObject();
       return context
-          .on(network)
+          .actionsOn(network)
           .requiring(
               RequiredActions.toChange(
                   NetworkRoutes.find(context.view(), network.id()).value().spec()));
     } catch (ApiException missing) {
-      return context.onMissing(missing).requiring(RequiredActions.toChangeLocalNetwork(null));
+      return context
+          .actionsOnMissing(missing)
+          .requiring(RequiredActions.toChangeLocalNetwork(null));
     }
   }
 
   static RequestActions createPayload(RequestContext context, PayloadKind<?> kind)
       throws IOException {
-    PayloadSpec sent = kind.parseSpec(context.request().json());
-    PayloadSpec nameOnly = new PayloadSpec(sent.name(), null, null, null);
-    PayloadSpec described = sent.hasDriver() ? sent : nameOnly.withLabels(sent.labels());
+    PayloadSpec requested = kind.parseSpec(context.request().json());
+    PayloadSpec nameOnly = new PayloadSpec(requested.name(), null, null, null);
+    PayloadSpec described =
+        requested.hasDriver() ? requested : nameOnly.withLabels(requested.labels());
     return context
-        .onNew(String.valueOf(sent.name()), sent.labels())
-        .requiring(RequiredActions.toChangeSecret(null, sent))
+        .actionsOnNew(String.valueOf(requested.name()), requested.labels())
+        .requiring(RequiredActions.toChangeSecret(null, requested))
         .withChanges(ChangeDescriptions.between(context.view(), nameOnly, described));
   }
 
@@ -94,16 +97,16 @@ final class ObjectRequests {
    */
   static RequestActions updatePayload(RequestContext context, PayloadKind<?> kind)
       throws IOException {
-    LabelledObject found = context.pinObjectToUpdate();
-    PayloadSpec sent = kind.parseSpec(context.request().json());
+    LabelledObject found = context.resolveForUpdate();
+    PayloadSpec requested = kind.parseSpec(context.request().json());
     PayloadSpec old = kind.find(context.view(), found.id()).value().spec();
-    PayloadSpec spec = old.withLabels(sent.labels());
+    PayloadSpec spec = old.withLabels(requested.labels());
     LabelledObject named =
-        new LabelledObject(found.id(), String.valueOf(sent.name()), found.labels());
+        new LabelledObject(found.id(), String.valueOf(requested.name()), found.labels());
     return context
-        .onUpdated(named, spec.labels())
+        .actionsOnUpdated(named, spec.labels())
         .requiring(RequiredActions.toChangeSecret(old, spec))
         .withChanges(ChangeDescriptions.between(context.view(), old, spec))
-        .harmlessIf(old.equals(spec));
+        .needsNoApprovalIf(old.equals(spec));
   }
 }

@@ -47,7 +47,7 @@ record OwnObjects(SwarmView view, Rights rights) {
    * client may read. {@code docker inspect} tries one kind after another, and continues only on
    * 404.
    */
-  void skipInspectedKind(IncomingRequest request) {
+  void skipWrongKind(IncomingRequest request) {
     List<String> path = request.target().segments();
     boolean inspects =
         request.head().method().equals("GET")
@@ -72,7 +72,7 @@ record OwnObjects(SwarmView view, Rights rights) {
                 kind -> mayRead(kind, () -> LabelledObject.find(view, kind, nameOrId).labels()))
         || mayRead(
             Kind.SERVICE,
-            () -> ReadableViews.labels(view, ObjectLookup.task(view, nameOrId).value()));
+            () -> ReadableViews.serviceLabels(view, ObjectLookup.task(view, nameOrId).value()));
   }
 
   private boolean mayRead(Kind kind, Supplier<Map<String, String>> labels) {
@@ -84,7 +84,7 @@ record OwnObjects(SwarmView view, Rights rights) {
   }
 
   /** Limits {@code docker ps} to the client's task containers, by adding an {@code id} filter. */
-  void listOwnContainers(IncomingRequest request, Predicate<NodeId> isLocal) {
+  void limitToOwnContainers(IncomingRequest request, Predicate<NodeId> isLocal) {
     Map<String, List<String>> filters = Filters.parse(request.query().text("filters"), 400);
     if (RELATIVE_FILTERS.stream()
         .anyMatch(name -> filters.containsKey(name) || !request.query().text(name).isEmpty())) {
@@ -96,7 +96,8 @@ record OwnObjects(SwarmView view, Rights rights) {
             .filter(isLocal)
             .flatMap(node -> view.tasksOn(node).stream())
             .flatMap(task -> TaskContainer.of(view, task).stream())
-            .filter(each -> mayRead(Kind.SERVICE, () -> ReadableViews.labels(view, each.task())))
+            .filter(
+                each -> mayRead(Kind.SERVICE, () -> ReadableViews.serviceLabels(view, each.task())))
             .map(TaskContainer::id)
             .filter(id -> idPrefixes.stream().anyMatch(id::startsWith))
             .sorted()

@@ -2,7 +2,7 @@ package io.skep.api.access;
 
 import io.skep.access.HistoryVisibility;
 import io.skep.access.Kind;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.IncomingRequest;
@@ -77,8 +77,12 @@ final class PathObjects {
    * Finds the object in a past state, among the objects that the client could see then, and pins
    * both the object and that state's event index.
    */
-  static LabelledObject pinInPast(
-      Gate gate, IncomingRequest request, RouteRule rule, AsOf moment, HistoryVisibility visibility)
+  static LabelledObject resolveInPast(
+      ManagerGate gate,
+      IncomingRequest request,
+      RouteRule rule,
+      AsOf moment,
+      HistoryVisibility visibility)
       throws IOException {
     SwarmView past = ApiException.await(gate.view(moment, request.toApiRequest()));
     LabelledObject found =

@@ -38,7 +38,7 @@ final class PolicyRequests {
 
   /** Returns the route's permissions, with the raw body as the description for the approver. */
   static RequestActions anyChange(RequestContext context) throws IOException {
-    return context.onAll().describedAs(context.request().body().utf8String());
+    return context.actionsOnAll().describedAs(context.request().body().utf8String());
   }
 
   static RequestActions ofBody(RequestContext context, Function<JsonNode, AccessEvent> change)
@@ -53,14 +53,14 @@ final class PolicyRequests {
   }
 
   /** Approving or rejecting a request needs the permissions that were recorded with it. */
-  static RequestActions decide(RequestContext context) {
+  static RequestActions approveOrReject(RequestContext context) {
     return RequestActions.NONE.requiring(approval(context).actions());
   }
 
   /** The requester may always withdraw; anyone else needs the permissions to decide. */
   static RequestActions withdraw(RequestContext context) {
     boolean isOwn = approval(context).subject().equals(context.request().principal().subject());
-    return isOwn ? RequestActions.NONE : decide(context);
+    return isOwn ? RequestActions.NONE : approveOrReject(context);
   }
 
   private static ApprovalRequested approval(RequestContext context) {
@@ -78,7 +78,7 @@ final class PolicyRequests {
     Policy policy = context.view().policy();
     return isInForce(change, policy)
         ? anyChange(context).withNoOpResponse(() -> ApiResponse.json(200, Json.object()))
-        : anyChange(context).harmlessIf(policy.isOnlyTightenedBy(change));
+        : anyChange(context).needsNoApprovalIf(policy.isOnlyTightenedBy(change));
   }
 
   /** Whether the policy already contains the change. */

@@ -22,9 +22,9 @@ final class PromotionRequests {
   private PromotionRequests() {}
 
   static RequestActions service(RequestContext context) throws IOException {
-    LabelledObject service = context.pinObjectToUpdate();
+    LabelledObject service = context.resolveForUpdate();
     return context
-        .on(service)
+        .actionsOn(service)
         .withChanges(pinCanaries(context, List.of(new ServiceId(service.id()))));
   }
 
@@ -52,11 +52,13 @@ final class PromotionRequests {
     for (ServiceId id : ids) {
       Service service = context.view().service(id).orElseThrow().value();
       // since() is the revision that introduced the canaries' spec.
-      long revision = service.waitingCanaries().map(CanaryPhase::since).orElse(service.revision());
+      long revision =
+          service.unpromotedCanaries().map(CanaryPhase::since).orElse(service.revision());
       revisions.put(id.value(), revision);
       changes.add("promote revision " + revision + " of " + service.name());
       changes.addAll(
-          ChangeDescriptions.between(context.view(), service.stable().spec(), service.spec()));
+          ChangeDescriptions.between(
+              context.view(), service.withoutCanaries().spec(), service.spec()));
     }
     context.request().body(); // The original body must be read before it is replaced.
     context.request().replaceBody(body);

@@ -26,7 +26,9 @@ final class RebalanceRequest {
   /** Returns the required permissions. Puts the IDs into the body unless all may be updated. */
   static RequestActions read(RequestContext context) throws IOException {
     RequestActions actions =
-        context.rights().allows(UPDATE_ALL_SERVICES) ? context.onAll() : restrictToAllowed(context);
+        context.rights().allows(UPDATE_ALL_SERVICES)
+            ? context.actionsOnAll()
+            : restrictToAllowed(context);
     return actions.describedAs(context.request().body().utf8String());
   }
 
@@ -35,7 +37,7 @@ final class RebalanceRequest {
     SwarmView view = context.view();
     List<String> requestedNames =
         request.json().path("services").valueStream().map(JsonNode::asText).toList();
-    if (requestedNames.isEmpty() && !view.allows(Feature.LIMITED_REBALANCE)) {
+    if (requestedNames.isEmpty() && !view.supports(Feature.LIMITED_REBALANCE)) {
       throw new ApiException(
           400, "services: none (expected: names, until the upgrade is finished)");
     }

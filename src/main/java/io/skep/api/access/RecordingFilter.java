@@ -48,7 +48,7 @@ public final class RecordingFilter implements RequestFilter {
       return rule.recording();
     }
     return Set.of("GET", "HEAD", "OPTIONS").contains(method) && RouteRule.hasUnambiguousPath(target)
-        ? RecordingMode.READ
-        : RecordingMode.REQUEST;
+        ? RecordingMode.PLAIN_READ
+        : RecordingMode.BY_NODE;
   }
 }

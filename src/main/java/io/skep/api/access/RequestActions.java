@@ -78,7 +78,7 @@ record RequestActions(
         needs, objectName, description, changes, approvalKey, other, noOpResponse);
   }
 
-  RequestActions harmlessIf(boolean isHarmless) {
+  RequestActions needsNoApprovalIf(boolean isHarmless) {
     return isHarmless ? withEffect(Effect.HARMLESS) : this;
   }
 

@@ -9,7 +9,7 @@ import io.skep.access.Verb;
 import io.skep.api.access.RouteRule.Scope;
 import io.skep.api.exec.TaskContainer;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.AsOf;
 import io.skep.api.http.IncomingRequest;
@@ -41,12 +41,15 @@ record RequestAuthorizer(
 
   /** Throws {@link ApiException} if denied; limits the response to what the client may read. */
   RequestActions authorize(
-      Gate gate, ActiveSwarm swarm, @Nullable TaskContainer container, Predicate<NodeId> isLocal)
+      ManagerGate gate,
+      ActiveSwarm swarm,
+      @Nullable TaskContainer container,
+      Predicate<NodeId> isLocal)
       throws IOException {
     List<Action> routeActions = rule.actions(container == null ? rule.kind() : Kind.SERVICE, null);
     OwnObjects own = new OwnObjects(swarm.view().current(), currentRights.get());
     if (!mayUseRoute(routeActions)) {
-      own.skipInspectedKind(request);
+      own.skipWrongKind(request);
       throw denial(
           routeActions.stream()
               .filter(each -> !currentRights.get().allowsSome(each))
@@ -54,7 +57,7 @@ record RequestAuthorizer(
               .orElseThrow(),
           "");
     }
-    request.continueWhile(() -> mayUseRoute(routeActions));
+    request.abortUnless(() -> mayUseRoute(routeActions));
     if (!currentRights.get().allows(new Action(Verb.PRIVILEGED, Kind.HOST))) {
       requireUnambiguous();
     }
@@ -67,14 +70,14 @@ record RequestAuthorizer(
     Rights rights = currentRights.get();
     for (Action action : required.actions()) {
       if (!rights.allows(action)) {
-        if (!action.kind().isShared()) { // shared: of the swarm, not of one host
-          own.skipInspectedKind(request);
+        if (!action.kind().isSwarmScoped()) { // shared: of the swarm, not of one host
+          own.skipWrongKind(request);
         }
         throw denial(action, required.nameOf(action, rule));
       }
     }
     if (rule.scope() == Scope.TASKS && !routeActions.stream().allMatch(rights::allows)) {
-      own.listOwnContainers(request, isLocal);
+      own.limitToOwnContainers(request, isLocal);
     }
     if (rule.mayShowMoreThan(rights)) {
       request.restrictReadsTo(rights);
@@ -82,12 +85,12 @@ record RequestAuthorizer(
     if (rule.scope() == Scope.HISTORY) {
       // A stream filters by the rights at its start, so cut it off if they shrink.
       boolean readsAllHistory = rights.allows(HistoryVisibility.READ_ALL_HISTORY);
-      request.continueWhile(
+      request.abortUnless(
           () ->
               currentRights.get().allows(HistoryVisibility.READ_ALL_HISTORY)
                   || (!readsAllHistory && currentRights.get().includesReadsOf(rights)));
     }
-    request.continueWhile(() -> required.actions().stream().allMatch(currentRights.get()::allows));
+    request.abortUnless(() -> required.actions().stream().allMatch(currentRights.get()::allows));
     return required;
   }
 
@@ -110,11 +113,11 @@ record RequestAuthorizer(
     };
   }
 
-  private RequestActions authorizePastRead(Gate gate, AsOf asOf) throws IOException {
+  private RequestActions authorizePastRead(ManagerGate gate, AsOf asOf) throws IOException {
     Rights rights = currentRights.get();
     if (!rule.actions(rule.kind(), null).stream().allMatch(rights::allows)) {
       HistoryVisibility visibility = new HistoryVisibility(request.principal().subject(), rights);
-      LabelledObject found = PathObjects.pinInPast(gate, request, rule, asOf, visibility);
+      LabelledObject found = PathObjects.resolveInPast(gate, request, rule, asOf, visibility);
       rule.actions(rule.kind(), found.labels()).forEach(this::require);
     }
     return RequestActions.NONE;

@@ -28,13 +28,15 @@ record RequestContext(
     @Nullable TaskContainer container,
     String nameOrId) {
   /** Replaces the object's name in the path by its ID, so that the handler gets the same object. */
-  LabelledObject pinObject() {
+  LabelledObject resolveObject() {
     return PathObjects.pin(view, request, rule);
   }
 
-  /** Like {@link #pinObject}, but rejects a future version, which cannot have been authorized. */
-  LabelledObject pinObjectToUpdate() {
-    LabelledObject found = pinObject();
+  /**
+   * Like {@link #resolveObject}, but rejects a future version, which cannot have been authorized.
+   */
+  LabelledObject resolveForUpdate() {
+    LabelledObject found = resolveObject();
     String version = request.query().text("version");
     if (!version.isEmpty()
         && (!version.matches("\\d{1,18}") || Long.parseLong(version) > view.index())) {
@@ -44,23 +46,23 @@ record RequestContext(
   }
 
   /** For all objects of the route's kind. */
-  RequestActions onAll() {
+  RequestActions actionsOnAll() {
     return RequestActions.NONE.requiring(rule.actions(rule.kind(), null));
   }
 
   /** For the object in the path. */
-  RequestActions on(LabelledObject found) {
-    return onUpdated(found, found.labels());
+  RequestActions actionsOn(LabelledObject found) {
+    return actionsOnUpdated(found, found.labels());
   }
 
   /** For the object in the path, with both its old and its new labels. */
-  RequestActions onUpdated(LabelledObject found, @Nullable Map<String, String> labels) {
+  RequestActions actionsOnUpdated(LabelledObject found, @Nullable Map<String, String> labels) {
     return RequestActions.forObject(found.name())
         .requiring(rule.actions(rule.kind(), found.labels()), _ -> nameOrId)
         .requiring(rule.actions(rule.kind(), Immutable.sortedOrEmpty(labels)), _ -> nameOrId);
   }
 
-  RequestActions onNew(String name, @Nullable Map<String, String> labels) {
+  RequestActions actionsOnNew(String name, @Nullable Map<String, String> labels) {
     return RequestActions.forObject(name).requiring(rule.actions(rule.kind(), labels), _ -> name);
   }
 
@@ -68,10 +70,10 @@ record RequestContext(
    * For an object that the swarm does not have. Rethrows unless the client has rights for all
    * objects, because the handler may still find a removed service or a local network.
    */
-  RequestActions onMissing(ApiException missing) {
-    if (!onAll().actions().stream().allMatch(rights::allows)) {
+  RequestActions actionsOnMissing(ApiException missing) {
+    if (!actionsOnAll().actions().stream().allMatch(rights::allows)) {
       throw missing;
     }
-    return onAll().withEffect(RequestActions.Effect.BY_ENGINE); // the engine executes it
+    return actionsOnAll().withEffect(RequestActions.Effect.BY_ENGINE); // the engine executes it
   }
 }

@@ -35,7 +35,7 @@ final class RequestReaders {
 
   static final Map<String, Reader> BY_NAME =
       Map.ofEntries(
-          entry("plain", RequestReaders::plain),
+          entry("plain", RequestReaders::readDefault),
           entry("create-service", ServiceRequests::create),
           entry("update-service", ServiceRequests::update),
           entry("roll-back", ServiceRequests::rollBack),
@@ -45,9 +45,10 @@ final class RequestReaders {
           entry("run-command", ContainerAccessRequests::run),
           entry("exec-command", ContainerAccessRequests::exec),
           entry("update-node", ObjectRequests::updateNode),
-          entry("move-data", ObjectRequests::moveData),
+          entry("move-data", ObjectRequests::moveVolumes),
           entry(
-              "cancel-move", context -> plain(context).withEffect(RequestActions.Effect.HARMLESS)),
+              "cancel-move",
+              context -> readDefault(context).withEffect(RequestActions.Effect.HARMLESS)),
           entry("start-empty", context -> dataRepair(context, "start with empty volumes")),
           entry(
               "return-data", context -> dataRepair(context, "return to an older copy of its data")),
@@ -60,7 +61,7 @@ final class RequestReaders {
           entry(
               "prune-data",
               context ->
-                  plain(context)
+                  readDefault(context)
                       .requiring(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
                       .describedAs("remove old copies: " + context.request().body().utf8String())),
           entry("update-swarm", ObjectRequests::updateSwarm),
@@ -113,32 +114,32 @@ final class RequestReaders {
   }
 
   /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
-  static RequestActions plain(RequestContext context) throws IOException {
+  static RequestActions readDefault(RequestContext context) throws IOException {
     return switch (context.rule().scope()) {
       // Open to the client, or checked and filtered elsewhere.
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
-      case ALL -> context.onAll().describedAs(context.request().target().rawQuery());
+      case ALL -> context.actionsOnAll().describedAs(context.request().target().rawQuery());
       case OBJECT ->
           context.rule().method().equals("GET")
               ? inspect(context)
-              : context.on(context.pinObject());
+              : context.actionsOn(context.resolveObject());
       case CONTAINER, EXEC -> ContainerAccessRequests.container(context);
-      case DEPLOYMENT -> DeploymentRequests.output(context);
-      case APPROVAL -> PolicyRequests.decide(context);
+      case DEPLOYMENT -> DeploymentRequests.readOutput(context);
+      case APPROVAL -> PolicyRequests.approveOrReject(context);
     };
   }
 
   private static RequestActions inspect(RequestContext context) {
     try {
-      return context.on(context.pinObject());
+      return context.actionsOn(context.resolveObject());
     } catch (ApiException missing) {
-      return context.onMissing(missing);
+      return context.actionsOnMissing(missing);
     }
   }
 
   private static RequestActions dataRepair(RequestContext context, String description)
       throws IOException {
-    return plain(context)
+    return readDefault(context)
         .describedAs((description + " " + context.request().body().utf8String()).strip());
   }
 }

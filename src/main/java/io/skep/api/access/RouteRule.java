@@ -108,7 +108,7 @@ record RouteRule(
 
   /** Whether the route concerns only this host, or reads data that needs no manager. */
   boolean worksOnWorkers() {
-    return !kind.isShared() // shared: belongs to the swarm, not to one host
+    return !kind.isSwarmScoped() // shared: belongs to the swarm, not to one host
         || (method.equals("GET")
             && Set.of("version", "info", "events", "networks")
                 .contains(path.segments().getFirst()));

@@ -51,7 +51,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
 
   @Override
   public synchronized Optional<SSLContext> get() {
-    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    ActiveSwarm swarm = lifecycle.activeSwarm().orElse(null);
     AccessEnabled ca = swarm == null ? null : swarm.view().current().policy().ca();
     if (swarm == null || ca == null) {
       return Optional.empty();
@@ -79,7 +79,7 @@ public final class ServerCertificate implements Supplier<Optional<SSLContext>> {
     Set<String> hosts = new TreeSet<>(settings.getStringList("names"));
     hosts.add("localhost");
     lifecycle
-        .node()
+        .localNodeId()
         .flatMap(swarm.view().current()::node)
         .ifPresent(
             node -> {

@@ -35,21 +35,22 @@ final class ServiceRequests {
     ServiceWrite write = ServiceWrite.ofCreate(request, context.swarm(), context.view(), sent, "");
     String name = Objects.requireNonNullElse(write.requestedSpec().name(), "");
     RequestActions actions =
-        actionsFor(context, write, context.onNew(name, write.requestedSpec().labels()))
+        actionsFor(context, write, context.actionsOnNew(name, write.requestedSpec().labels()))
             .requiring(forUnknownFields(context, request, write));
     pinNetworks(context, sent);
     return actions;
   }
 
   static RequestActions update(RequestContext context) throws IOException {
-    LabelledObject service = context.pinObjectToUpdate();
+    LabelledObject service = context.resolveForUpdate();
     ApiRequest request = context.request().toApiRequest();
     ServiceSpec sent = ServiceWrite.parseSpec(request);
     var found = ObjectLookup.service(context.view(), service.id());
     ServiceWrite write =
         ServiceWrite.ofUpdate(request, context.swarm(), context.view(), found, sent);
     RequestActions actions =
-        actionsFor(context, write, context.onUpdated(service, write.requestedSpec().labels()))
+        actionsFor(
+                context, write, context.actionsOnUpdated(service, write.requestedSpec().labels()))
             .requiring(forUnknownFields(context, request, write));
     if (ServiceWrite.isRollback(request)) {
       return asRollback(actions);
@@ -68,7 +69,7 @@ final class ServiceRequests {
   }
 
   static RequestActions rollBack(RequestContext context) throws IOException {
-    LabelledObject service = context.pinObjectToUpdate();
+    LabelledObject service = context.resolveForUpdate();
     ApiRequest request = context.request().toApiRequest();
     Revision revision =
         RevisionRoutes.readRevision(
@@ -76,7 +77,8 @@ final class ServiceRequests {
     var found = ObjectLookup.service(context.view(), service.id());
     ServiceWrite write = ServiceWrite.ofRollback(request, context.view(), found, revision);
     return asRollback(
-        actionsFor(context, write, context.onUpdated(service, write.requestedSpec().labels())));
+        actionsFor(
+            context, write, context.actionsOnUpdated(service, write.requestedSpec().labels())));
   }
 
   private static RequestActions actionsFor(
@@ -99,7 +101,7 @@ final class ServiceRequests {
   /** Unknown JSON fields need the privileged right, once the swarm has adopted that default. */
   private static List<Action> forUnknownFields(
       RequestContext context, ApiRequest request, ServiceWrite write) {
-    return context.view().has(Default.UNKNOWN_FIELDS)
+    return context.view().hasAdopted(Default.UNKNOWN_FIELDS)
             && DockerMapper.hasUnknownField(request.json())
         ? List.of(new Action(Verb.PRIVILEGED, Kind.SERVICE, write.requestedSpec().labels()))
         : List.of();

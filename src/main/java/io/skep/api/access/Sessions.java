@@ -26,7 +26,7 @@ public final class Sessions {
   }
 
   /** Returns a code that can be redeemed for a session once, within five minutes. */
-  public synchronized String createLink(Principal principal, List<String> groups) {
+  public synchronized String createOneTimeCode(Principal principal, List<String> groups) {
     return add(links, new SignIn(principal, groups, clock.instant().plus(LINK_TTL)));
   }
 
@@ -46,8 +46,8 @@ public final class Sessions {
     sessions.values().removeIf(each -> each.principal().equals(principal));
   }
 
-  synchronized Optional<Principal> find(String fingerprint) {
-    return Optional.ofNullable(sessions.get(fingerprint))
+  synchronized Optional<Principal> find(String tokenHash) {
+    return Optional.ofNullable(sessions.get(tokenHash))
         .filter(this::isValid)
         .map(SignIn::principal);
   }

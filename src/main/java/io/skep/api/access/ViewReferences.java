@@ -73,9 +73,9 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> use
 
   /** Returns the anonymous volumes it would inherit from services the client may not change. */
   @Override
-  public List<String> foreignVolumes(ServiceSpec spec) {
+  public List<String> othersVolumesInherited(ServiceSpec spec) {
     return new LocalData(view)
-        .keptVolumes().inherited(spec).entrySet().stream()
+        .retainedVolumes().inheritedBy(spec).entrySet().stream()
             .filter(
                 volume ->
                     Stream.of(Verb.CREATE, Verb.UPDATE)

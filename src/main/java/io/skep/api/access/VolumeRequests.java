@@ -25,12 +25,12 @@ final class VolumeRequests {
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::listed)
+                .filter(Volume::holdsItsName)
                 .map(Volume::spec));
     ViewReferences references = new ViewReferences(view, context.rights());
     RequestActions actions =
         context
-            .onNew(spec.name(), spec.labels())
+            .actionsOnNew(spec.name(), spec.labels())
             .requiring(
                 RequiredVolumeActions.toCreate(spec, references), references.denialNames(context))
             .requiring(
@@ -43,7 +43,7 @@ final class VolumeRequests {
   }
 
   static RequestActions update(RequestContext context) throws IOException {
-    RequestActions routeActions = context.on(context.pinObject());
+    RequestActions routeActions = context.actionsOn(context.resolveObject());
     String availability =
         VolumeChanges.requestedAvailability(context.request().toApiRequest()).orElse("unchanged");
     return withDescription(routeActions, "availability " + availability);
@@ -52,12 +52,14 @@ final class VolumeRequests {
   static RequestActions remove(RequestContext context) {
     boolean force = context.request().query().flag("force");
     return withDescription(
-        context.on(context.pinObject()),
+        context.actionsOn(context.resolveObject()),
         force ? "by force, which keeps its data" : "which destroys its data");
   }
 
   static RequestActions release(RequestContext context) throws IOException {
-    return context.on(context.pinObject()).describedAs(context.request().body().utf8String());
+    return context
+        .actionsOn(context.resolveObject())
+        .describedAs(context.request().body().utf8String());
   }
 
   /** Describes the request and binds its approval to the text, which therefore must not change. */

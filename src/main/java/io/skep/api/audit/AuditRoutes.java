@@ -1,9 +1,9 @@
 package io.skep.api.audit;
 
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryErrors;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -19,7 +19,7 @@ import io.skep.diagnosis.why.Diagnostician;
 import io.skep.diagnosis.why.StackDiagnosis;
 import io.skep.diagnosis.why.WhyContext;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -52,36 +52,36 @@ public final class AuditRoutes {
           "subscription",
           "event");
 
-  private final Gate gate;
-  private final Supplier<Optional<Audit>> audit; // empty while there is no swarm
+  private final ManagerGate gate;
+  private final Supplier<Optional<AuditSource>> audit; // empty while there is no swarm
   private final Executor diskExecutor;
 
   public AuditRoutes(
-      SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit, Executor diskExecutor) {
-    this.gate = new Gate(lifecycle);
+      SwarmLifecycle lifecycle, Supplier<Optional<AuditSource>> audit, Executor diskExecutor) {
+    this.gate = new ManagerGate(lifecycle);
     this.audit = audit;
     this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
     new EventRoutes(gate, this::requireAudit, diskExecutor).addTo(routes);
-    return routes.get("/skep/v1/why/{kind}/{id}", gate.localRead(this::why));
+    return routes.get("/skep/v1/why/{kind}/{id}", gate.onThisNode(this::why));
   }
 
   private CompletionStage<ApiResponse> why(ApiRequest request) {
-    Audit source = requireAudit().forRequest(request);
+    AuditSource source = requireAudit().forRequest(request);
     String kind = request.variable("kind");
     String id = request.variable("id");
     if (!KINDS.contains(kind)) {
       throw new ApiException(400, "kind: " + kind + " (expected: one of " + KINDS + ")");
     }
-    EventVisibility visibility = ClientVisibility.of(request, gate.manager());
+    EventVisibility visibility = ClientVisibility.of(request, gate.activeSwarm());
     return CompletableFuture.supplyAsync(
         () -> why(request, source, visibility, kind, id), diskExecutor);
   }
 
   private ApiResponse why(
-      ApiRequest request, Audit source, EventVisibility visibility, String kind, String id) {
+      ApiRequest request, AuditSource source, EventVisibility visibility, String kind, String id) {
     SwarmView view = source.view().current();
     HistoryLookup lookup = new HistoryLookup(source.history(), view, visibility::canSeeAnyEventOf);
     CauseChain causes = new CauseChain(source.history());
@@ -96,8 +96,8 @@ public final class AuditRoutes {
             source.history(),
             index -> source.history().viewBefore(source.view(), index),
             visibility,
-            Masking.unless(request.query().flag("reveal")),
-            gate.manager().limits());
+            SecretMasking.unlessRevealed(request.query().flag("reveal")),
+            gate.activeSwarm().limits());
     boolean asStory = request.query().flag("told");
     Optional<Diagnosis> stack =
         kind.equals("stack") || (kind.equals("any") && !isIndex && (asStory || object.isEmpty()))
@@ -105,27 +105,27 @@ public final class AuditRoutes {
             : Optional.empty();
     if (stack.isPresent()) {
       return asStory
-          ? ApiResponse.json(200, StoryJson.of(query, stack.get()))
+          ? ApiResponse.json(200, DiagnosisJson.of(query, stack.get()))
           : events(stack.get().chain());
     }
     List<LoggedEvent> chain =
         query.visible(
             object
                 .map(it -> causes.chain(view, it))
-                .orElseGet(() -> causes.ofUnnamed(view, kind, id)));
+                .orElseGet(() -> causes.ofNonObject(view, kind, id)));
     if (chain.isEmpty()) {
-      throw LostHistory.notFound(view, kind + " " + id + " not found");
+      throw HistoryErrors.notFound(view, kind + " " + id + " not found");
     }
-    Diagnostician stories = new Diagnostician(query);
+    Diagnostician diagnostician = new Diagnostician(query);
     ApiResponse response =
         asStory
             ? ApiResponse.json(
                 200,
-                StoryJson.of(
+                DiagnosisJson.of(
                     query,
                     object
-                        .map(it -> stories.of(it, chain))
-                        .orElseGet(() -> stories.ofEvent(chain))))
+                        .map(it -> diagnostician.of(it, chain))
+                        .orElseGet(() -> diagnostician.ofEvent(chain))))
             : events(chain);
     return object
         .map(it -> lookup.withPreviousIds(response, it, id, earlier -> true))
@@ -144,7 +144,7 @@ public final class AuditRoutes {
     return new HistoryLists(diskExecutor).array(chain.stream().map(EventJson::of).iterator());
   }
 
-  private Audit requireAudit() {
-    return audit.get().orElseThrow(gate::noManager);
+  private AuditSource requireAudit() {
+    return audit.get().orElseThrow(gate::notManagerError);
   }
 }

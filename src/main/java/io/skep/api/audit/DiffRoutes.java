@@ -7,8 +7,8 @@ import io.skep.access.Kind;
 import io.skep.access.Topic;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -20,7 +20,7 @@ import io.skep.audit.difference.Difference;
 import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.ViewDiff;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Locale;
@@ -31,14 +31,14 @@ import java.util.stream.Stream;
 
 /** {@code GET /skep/v1/diff}: the differences in the swarm's state between two points in time. */
 public final class DiffRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public DiffRoutes(Gate gate) {
+  public DiffRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/diff", LimitedReads.reading(gate, this::diff));
+    return routes.get("/skep/v1/diff", LimitedReads.filteredRead(gate, this::diff));
   }
 
   private CompletionStage<ApiResponse> diff(ApiRequest request) {
@@ -53,7 +53,8 @@ public final class DiffRoutes {
     return gate.viewAtStart(from, request)
         .thenCombineAsync(
             to.map(asOf -> gate.view(asOf, request))
-                .orElseGet(() -> CompletableFuture.completedStage(gate.manager().view().current())),
+                .orElseGet(
+                    () -> CompletableFuture.completedStage(gate.activeSwarm().view().current())),
             (earlier, later) -> ApiResponse.json(200, json(request, earlier, later)),
             Thread::startVirtualThread);
   }
@@ -63,7 +64,7 @@ public final class DiffRoutes {
   }
 
   private ObjectNode json(ApiRequest request, SwarmView earlier, SwarmView later) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     EventVisibility visibility = ClientVisibility.of(request, swarm);
     SwarmHistory history = swarm.history().cancellableBy(request);
     List<HistoryLookup> lookups =
@@ -73,12 +74,12 @@ public final class DiffRoutes {
     Optional<String> service = filterId(request, EntityKind.SERVICE, lookups);
     Optional<String> node = filterId(request, EntityKind.NODE, lookups);
     // The swarm's own settings need a separate permission.
-    boolean seesSettings = visibility.sight().canSee(Topic.of(Kind.SWARM, null));
+    boolean seesSettings = visibility.permissions().canSee(Topic.of(Kind.SWARM, null));
     List<ViewDiff.Change> changes =
         ViewDiff.of(
                 visibility.readableView(earlier),
                 visibility.readableView(later),
-                Masking.unless(request.query().flag("reveal")))
+                SecretMasking.unlessRevealed(request.query().flag("reveal")))
             .stream()
             .filter(change -> seesSettings || !change.kind().equals("swarm"))
             .toList();

@@ -4,7 +4,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.AsOf;
 import io.skep.audit.history.EventTimes;
-import io.skep.model.input.MomentText;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import io.skep.state.LoggedEvent;
 import java.time.Duration;
@@ -23,7 +23,7 @@ record EventRange(Optional<When> since, Optional<When> until) implements Predica
    * since} is beyond the log and {@code follow} is not set.
    */
   static EventRange of(ApiRequest request, long lastIndex) {
-    MomentText parser = new MomentText(request.receivedAt(), ZoneOffset.UTC);
+    MomentParser parser = new MomentParser(request.receivedAt(), ZoneOffset.UTC);
     Optional<When> since = parseParameter(request, "since", parser::parse);
     if (since.orElse(null) instanceof When.Event(long index)
         && index > lastIndex + 1
@@ -65,14 +65,14 @@ record EventRange(Optional<When> since, Optional<When> until) implements Predica
    * Returns the index after which to start reading; reads from disk. If {@code since} is a time,
    * starts somewhat earlier to allow for clock skew.
    */
-  long startIndex(Audit source) {
+  long startIndex(AuditSource source) {
     long lastIndex = source.lastIndex().getAsLong();
     return switch (since.orElse(null)) {
       case null -> 0;
       case When.Event(long index) -> Math.clamp(index - 1, 0, lastIndex);
       case When.Time time ->
           EventTimes.lastIndexAt(
-              after -> source.history().after(after, 1),
+              after -> source.history().eventsAfter(after, 1),
               lastIndex,
               time.first().minus(MAX_CLOCK_SKEW));
     };

@@ -1,7 +1,7 @@
 package io.skep.api.audit;
 
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -15,7 +15,7 @@ import io.skep.audit.history.EventTypes;
 import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.SubscribedEvents;
 import io.skep.entity.subscription.Subscription;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.limit.Limit;
 import io.skep.state.LoggedEvent;
 import java.util.List;
@@ -37,12 +37,12 @@ final class EventRoutes {
 
   private static final int DEFAULT_LIMIT = 100;
 
-  private final Gate gate;
-  private final Supplier<Audit> audit;
+  private final ManagerGate gate;
+  private final Supplier<AuditSource> audit;
   private final Executor diskExecutor;
 
   /** {@code audit} throws {@link ApiException} if this node is not a manager. */
-  EventRoutes(Gate gate, Supplier<Audit> audit, Executor diskExecutor) {
+  EventRoutes(ManagerGate gate, Supplier<AuditSource> audit, Executor diskExecutor) {
     this.gate = gate;
     this.audit = audit;
     this.diskExecutor = diskExecutor;
@@ -50,12 +50,12 @@ final class EventRoutes {
 
   void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/events", gate.localRead(this::events))
+        .get("/skep/v1/events", gate.onThisNode(this::events))
         .get(SubscriptionRoutes.PATH + "/{id}/events", this::subscriptionEvents);
   }
 
   private CompletionStage<ApiResponse> events(ApiRequest request) {
-    Audit source = audit.get().forRequest(request);
+    AuditSource source = audit.get().forRequest(request);
     Query query = request.query();
     Optional<String> requestId = query.value("request");
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
@@ -68,7 +68,7 @@ final class EventRoutes {
                 Optional.empty(),
                 Optional.empty(),
                 requestId,
-                part(query)),
+                category(query)),
             source.history());
     // The filter must see every event first, because it tracks which events caused which.
     Predicate<LoggedEvent> selector = filter.and(range).and(types(query));
@@ -93,11 +93,11 @@ final class EventRoutes {
         .map(CompletableFuture::completedStage)
         .orElseGet(() -> SubscriptionRoutes.cursor(gate, request))
         .thenCompose(
-            after -> gate.localRead(each -> subscriptionEventsAfter(each, after)).handle(request));
+            after -> gate.onThisNode(each -> subscriptionEventsAfter(each, after)).handle(request));
   }
 
   private CompletionStage<ApiResponse> subscriptionEventsAfter(ApiRequest request, long after) {
-    Audit source = audit.get().forRequest(request);
+    AuditSource source = audit.get().forRequest(request);
     Subscription subscription =
         SubscriptionRoutes.find(source.view().current(), request.variable("id")).value();
     Predicate<LoggedEvent> selector =
@@ -108,7 +108,7 @@ final class EventRoutes {
 
   private ApiResponse respond(
       ApiRequest request,
-      Audit source,
+      AuditSource source,
       Predicate<LoggedEvent> selector,
       long scanAfter,
       long after,
@@ -121,7 +121,7 @@ final class EventRoutes {
             diskExecutor);
     boolean asBatch = accepts(request, CloudEvents.BATCH_MEDIA_TYPE);
     if (request.query().flag("told")) {
-      stream.withSummaries(scanAfter, Masking.unless(request.query().flag("reveal")));
+      stream.withSummaries(scanAfter, SecretMasking.unlessRevealed(request.query().flag("reveal")));
     }
     if (!isPlainJson || asBatch) {
       stream.asCloudEvents(CloudEvents.of(source.view().current()));
@@ -139,7 +139,7 @@ final class EventRoutes {
             200,
             Optional.of(CloudEvents.BATCH_MEDIA_TYPE),
             List.of(),
-            new ApiResponse.Whole(Json.line(batch.events())))
+            new ApiResponse.InMemory(Json.line(batch.events())))
         .with(CURSOR_HEADER, Long.toString(batch.last()));
   }
 
@@ -148,7 +148,7 @@ final class EventRoutes {
   }
 
   private int limit(Query query) {
-    long maxEvents = gate.manager().limits().max(Limit.PAGE_EVENTS);
+    long maxEvents = gate.activeSwarm().limits().max(Limit.PAGE_EVENTS);
     String text = query.value("limit").orElse(Long.toString(Math.min(maxEvents, DEFAULT_LIMIT)));
     if (!text.matches("\\d{1,9}")
         || Integer.parseInt(text) < 1
@@ -174,7 +174,7 @@ final class EventRoutes {
     }
   }
 
-  private static EventFilter.Category part(Query query) {
+  private static EventFilter.Category category(Query query) {
     if (query.flag("refused")) {
       return EventFilter.Category.REFUSED;
     }

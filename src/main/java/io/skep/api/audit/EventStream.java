@@ -7,7 +7,7 @@ import io.skep.audit.history.CloudEvents;
 import io.skep.audit.history.EventJson;
 import io.skep.audit.history.EventSummary;
 import io.skep.audit.history.EventVisibility;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.limit.Size;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -47,7 +47,7 @@ final class EventStream {
   /** Encoded events; {@code last} is the index of the last event scanned, matching or not. */
   private record Chunk(long last, ByteString text) {}
 
-  private final Audit audit;
+  private final AuditSource audit;
   private final Predicate<LoggedEvent> filter;
   private final EventVisibility visibility;
   private final Executor diskExecutor;
@@ -55,11 +55,11 @@ final class EventStream {
   /** The swarm's state before the next event, to resolve IDs to names; null without summaries. */
   private @Nullable SwarmView summaryView;
 
-  private Masking masking = Masking.ON; // Hides credentials in summaries.
+  private SecretMasking masking = SecretMasking.ON; // Hides credentials in summaries.
   private @Nullable CloudEvents envelope;
 
   EventStream(
-      Audit audit,
+      AuditSource audit,
       Predicate<LoggedEvent> filter,
       EventVisibility visibility,
       Executor diskExecutor) {
@@ -70,7 +70,7 @@ final class EventStream {
   }
 
   /** Adds a readable summary to each event after the given index; reads from disk. */
-  EventStream withSummaries(long after, Masking summaryMasking) {
+  EventStream withSummaries(long after, SecretMasking summaryMasking) {
     masking = summaryMasking;
     summaryView = audit.history().viewBefore(audit.view(), after + 1);
     return this;
@@ -116,7 +116,7 @@ final class EventStream {
     while (batch.size() < limit
         && bytes < MAX_BATCH_BYTES
         && last - Math.max(scanAfter, after) < MAX_SCANNED_EVENTS) {
-      List<LoggedEvent> events = audit.history().after(last, READ_BATCH_SIZE);
+      List<LoggedEvent> events = audit.history().eventsAfter(last, READ_BATCH_SIZE);
       if (events.isEmpty()) {
         break;
       }
@@ -126,7 +126,7 @@ final class EventStream {
         }
         if (filter.test(event) && event.index() > after && visibility.canSee(event)) {
           batch.add(json(event));
-          bytes += Size.of(batch.get(batch.size() - 1)).memory();
+          bytes += Size.of(batch.get(batch.size() - 1)).heapBytes();
         }
         summaryView = summaryView == null ? null : summaryView.apply(event);
         last = event.index();
@@ -144,7 +144,7 @@ final class EventStream {
         .whenReached(index + 1)
         .thenApplyAsync(
             view -> {
-              List<LoggedEvent> events = audit.history().after(index, READ_BATCH_SIZE);
+              List<LoggedEvent> events = audit.history().eventsAfter(index, READ_BATCH_SIZE);
               long last = events.isEmpty() ? index + 1 : events.getLast().index();
               StringBuilder text = new StringBuilder();
               long written = after;
@@ -182,7 +182,8 @@ final class EventStream {
         summaryView == null
             ? EventJson.of(event)
             : EventJson.of(
-                event, EventSummary.of(visibility.baselineFor(summaryView, event), event, masking));
+                event,
+                EventSummary.of(visibility.visibleStateBefore(summaryView, event), event, masking));
     return envelope == null ? json : envelope.wrap(event, json);
   }
 }

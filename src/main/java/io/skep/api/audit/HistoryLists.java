@@ -47,7 +47,7 @@ public record HistoryLists(Executor diskExecutor) {
     }
     if (!elements.hasNext()) {
       ByteString all = chunks.stream().reduce(ByteString.emptyByteString(), ByteString::concat);
-      return new ApiResponse(200, JSON, List.of(), new ApiResponse.Whole(all.concat(suffix)));
+      return new ApiResponse(200, JSON, List.of(), new ApiResponse.InMemory(all.concat(suffix)));
     }
     return ApiResponse.stream(
         200,

@@ -3,9 +3,9 @@ package io.skep.api.audit;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryErrors;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -20,7 +20,7 @@ import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.NamedObject;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LiveView;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
@@ -48,20 +48,21 @@ public final class HistoryRoutes {
           EntityKind.DEPLOYMENT,
           EntityKind.SWARM);
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor diskExecutor;
 
-  public HistoryRoutes(Gate gate, Executor diskExecutor) {
+  public HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
     this.gate = gate;
     this.diskExecutor = diskExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/history/{kind}/{id}", LimitedReads.reading(gate, this::history));
+    return routes.get(
+        "/skep/v1/history/{kind}/{id}", LimitedReads.filteredRead(gate, this::history));
   }
 
   private CompletionStage<ApiResponse> history(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String kindName = request.variable("kind");
     EntityKind kind =
         KINDS.stream()
@@ -88,7 +89,10 @@ public final class HistoryRoutes {
     long last = lastVisible(events, visibility);
     Summaries summaries =
         new Summaries(
-            swarm.view(), history, visibility, Masking.unless(request.query().flag("reveal")));
+            swarm.view(),
+            history,
+            visibility,
+            SecretMasking.unlessRevealed(request.query().flag("reveal")));
     Iterator<ObjectNode> newest =
         events
             .between(Math.max(1, last - MAX_EVENTS + 1), last)
@@ -97,7 +101,7 @@ public final class HistoryRoutes {
             .map(event -> summaries.json(visibility.redact(event)))
             .iterator();
     if (!newest.hasNext()) {
-      throw LostHistory.notFound(view, kind + " " + nameOrId + " not found");
+      throw HistoryErrors.notFound(view, kind + " " + nameOrId + " not found");
     }
     ApiResponse response = new HistoryLists(diskExecutor).array(newest);
     return object == null
@@ -112,7 +116,7 @@ public final class HistoryRoutes {
    */
   private static long lastVisible(EntityEvents events, EventVisibility visibility) {
     return events
-        .backFrom(
+        .backwardsFrom(
             events.lastSequenceNr(),
             1,
             event ->
@@ -127,10 +131,11 @@ public final class HistoryRoutes {
     private final LiveView live;
     private final SwarmHistory history;
     private final EventVisibility visibility;
-    private final Masking masking;
+    private final SecretMasking masking;
     private SwarmView viewBefore = SwarmView.empty();
 
-    Summaries(LiveView live, SwarmHistory history, EventVisibility visibility, Masking masking) {
+    Summaries(
+        LiveView live, SwarmHistory history, EventVisibility visibility, SecretMasking masking) {
       this.masking = masking;
       this.visibility = visibility;
       this.live = live;
@@ -143,9 +148,11 @@ public final class HistoryRoutes {
       }
       viewBefore =
           live.at(
-              event.index() - 1, viewBefore, after -> history.after(after, SwarmHistory.PAGE_SIZE));
+              event.index() - 1,
+              viewBefore,
+              after -> history.eventsAfter(after, SwarmHistory.PAGE_SIZE));
       return EventJson.of(
-          event, EventSummary.of(visibility.baselineFor(viewBefore, event), event, masking));
+          event, EventSummary.of(visibility.visibleStateBefore(viewBefore, event), event, masking));
     }
   }
 }

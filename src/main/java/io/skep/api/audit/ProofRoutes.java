@@ -1,6 +1,6 @@
 package io.skep.api.audit;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -36,14 +36,14 @@ public final class ProofRoutes {
   private static final String PREFIX = "/skep/v1/proof/";
   private static final Duration TREE_BUILD_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Supplier<Optional<EventTree>> tree;
   private final Executor diskExecutor;
 
   /** Creates the routes; {@code tree} supplies empty while this node is not a manager. */
   public ProofRoutes(
       SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor diskExecutor) {
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
     this.tree = tree;
     this.diskExecutor = diskExecutor;
   }
@@ -74,7 +74,7 @@ public final class ProofRoutes {
   }
 
   private EventTree tree() {
-    return tree.get().orElseThrow(gate::noManager);
+    return tree.get().orElseThrow(gate::notManagerError);
   }
 
   private Handler withSignedTree(BiFunction<ApiRequest, SignedTree, ApiResponse> respond) {
@@ -106,7 +106,7 @@ public final class ProofRoutes {
                   200,
                   Optional.of("application/octet-stream"),
                   List.of(new Headers.Header("Cache-Control", "max-age=31536000, immutable")),
-                  new ApiResponse.Whole(ByteString.fromArrayUnsafe(bytes)));
+                  new ApiResponse.InMemory(ByteString.fromArrayUnsafe(bytes)));
             });
   }
 

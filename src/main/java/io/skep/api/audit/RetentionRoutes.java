@@ -2,7 +2,7 @@ package io.skep.api.audit;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code GET /skep/v1/retention}: the horizon, the log index from which history is complete. */
 public final class RetentionRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public RetentionRoutes(Gate gate) {
+  public RetentionRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -23,13 +23,13 @@ public final class RetentionRoutes {
   }
 
   private CompletionStage<ApiResponse> show(ApiRequest request) {
-    Horizon horizon = gate.manager().view().current().horizon();
+    Horizon horizon = gate.activeSwarm().view().current().horizon();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("index", horizon.index());
     if (horizon.index() > 0) {
       json.put("time", horizon.time().toString());
     }
-    json.put("last", gate.manager().view().current().index());
+    json.put("last", gate.activeSwarm().view().current().index());
     json.put("removed", horizon.events()); // how many events have lost their content
     json.put("archived", horizon.archived()); // the index of the last archived event
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));

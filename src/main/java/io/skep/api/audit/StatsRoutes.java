@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.HistoryLookup;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -63,28 +63,28 @@ public final class StatsRoutes {
           new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
           Thread.ofPlatform().daemon().name("stats").factory());
 
-  private final Gate gate;
-  private final Supplier<Optional<Audit>> audit; // the event history; empty without a swarm
+  private final ManagerGate gate;
+  private final Supplier<Optional<AuditSource>> audit; // the event history; empty without a swarm
 
-  public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<Audit>> audit) {
-    this.gate = new Gate(lifecycle);
+  public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<AuditSource>> audit) {
+    this.gate = new ManagerGate(lifecycle);
     this.audit = audit;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/stats", gate.localRead(this::stats));
+    return routes.get("/skep/v1/stats", gate.onThisNode(this::stats));
   }
 
   private CompletionStage<ApiResponse> stats(ApiRequest request) {
-    Audit source = audit.get().orElseThrow(gate::noManager);
+    AuditSource source = audit.get().orElseThrow(gate::notManagerError);
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
-    EventVisibility visibility = ClientVisibility.of(request, gate.manager());
+    EventVisibility visibility = ClientVisibility.of(request, gate.activeSwarm());
     request.requireConnected(); // Starts watching for a disconnect.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
             request.requireConnected();
-            Audit cancellable = source.forRequest(request);
+            AuditSource cancellable = source.forRequest(request);
             return read(
                 cancellable,
                 period(cancellable, range, request.receivedAt()),
@@ -92,7 +92,7 @@ public final class StatsRoutes {
                     .query()
                     .value("service")
                     .map(nameOrId -> resolveService(cancellable, visibility, nameOrId)),
-                spec -> visibility.sight().canSeeObject(Kind.SERVICE, spec.labels()));
+                spec -> visibility.permissions().canSeeObject(Kind.SERVICE, spec.labels()));
           },
           QUERY_EXECUTOR);
     } catch (RejectedExecutionException busy) {
@@ -101,7 +101,7 @@ public final class StatsRoutes {
     }
   }
 
-  private static Period period(Audit source, EventRange range, Instant now) {
+  private static Period period(AuditSource source, EventRange range, Instant now) {
     Instant until =
         range
             .until()
@@ -121,7 +121,7 @@ public final class StatsRoutes {
 
   /** Converts a time or an event index to an instant; empty if the event does not exist yet. */
   private static Optional<Instant> time(
-      Audit source, When when, Function<When.Time, Instant> bound) {
+      AuditSource source, When when, Function<When.Time, Instant> bound) {
     return switch (when) {
       case When.Time time -> Optional.of(bound.apply(time));
       case When.Event(long index) ->
@@ -130,7 +130,8 @@ public final class StatsRoutes {
   }
 
   /** Expands an ID prefix. A name stays, because it selects every service that has had it. */
-  private static String resolveService(Audit source, EventVisibility visibility, String nameOrId) {
+  private static String resolveService(
+      AuditSource source, EventVisibility visibility, String nameOrId) {
     return new HistoryLookup(
             source.history(), source.view().current(), visibility::canSeeAnyEventOf)
         .find(List.of(EntityKind.SERVICE), nameOrId)
@@ -140,7 +141,10 @@ public final class StatsRoutes {
   }
 
   private static ApiResponse read(
-      Audit source, Period requested, Optional<String> service, Predicate<ServiceSpec> visible) {
+      AuditSource source,
+      Period requested,
+      Optional<String> service,
+      Predicate<ServiceSpec> visible) {
     Horizon horizon = source.view().current().horizon();
     Period period = requested.after(horizon);
     ObjectNode json = JsonNodeFactory.instance.objectNode();

@@ -3,7 +3,7 @@ package io.skep.api.backup;
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -38,7 +38,7 @@ public final class BackupRoute {
   private final SwarmLifecycle lifecycle;
   private final Supplier<Optional<LiveBackup>> backups;
   private final Runnable onSaved;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor blockingExecutor;
 
   /** Creates the route; the callback runs when a client reports that it has stored a backup. */
@@ -50,7 +50,7 @@ public final class BackupRoute {
     this.onSaved = onSaved;
     this.backups = backups;
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
     this.blockingExecutor = blockingExecutor;
   }
 
@@ -58,7 +58,7 @@ public final class BackupRoute {
     routes.post(
         "/skep/v1/backup",
         request ->
-            Gate.upToDate(lifecycle)
+            ManagerGate.upToDate(lifecycle)
                 .handleAsync(
                     (ignored, catchUpFailure) -> respond(request, catchUpFailure),
                     blockingExecutor));
@@ -132,13 +132,16 @@ public final class BackupRoute {
   private ApiResponse tryBackup(ApiRequest request, List<RecipientStanzaWriter> recipients)
       throws IOException {
     request.requireConnected();
-    var _ = gate.manager(); // throws if this node is not a manager
+    var _ = gate.activeSwarm(); // throws if this node is not a manager
     LiveBackup.Result backupFile =
-        backups.get().orElseThrow(gate::noManager).write(recipients, request::requireConnected);
+        backups
+            .get()
+            .orElseThrow(gate::notManagerError)
+            .write(recipients, request::requireConnected);
     return ApiResponse.stream(
             200,
             Optional.of("application/octet-stream"),
             StreamConverters.fromInputStream(backupFile::bytes))
-        .with("X-Skep-Events", Long.toString(backupFile.last()));
+        .with("X-Skep-Events", Long.toString(backupFile.lastIndex()));
   }
 }

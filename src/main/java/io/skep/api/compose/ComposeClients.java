@@ -29,7 +29,7 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
   private static final String V1_USER_AGENT_PREFIX = "docker-compose/";
 
   /** Whether the client is Compose 2 or later, and the swarm shows stacks to Compose. */
-  static boolean seesStacks(Headers headers, int defaultsVersion) {
+  static boolean isShownStacks(Headers headers, int defaultsVersion) {
     return isFrom(USER_AGENT_PREFIX, headers, defaultsVersion);
   }
 
@@ -47,8 +47,8 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
       throws IOException {
     SwarmView view = live.current();
     Headers headers = request.head().headers();
-    boolean seesStacks = seesStacks(headers, view.defaults());
-    if (!seesStacks && !isFrom(V1_USER_AGENT_PREFIX, headers, view.defaults())) {
+    boolean seesStacks = isShownStacks(headers, view.defaultsVersion());
+    if (!seesStacks && !isFrom(V1_USER_AGENT_PREFIX, headers, view.defaultsVersion())) {
       return Optional.empty();
     }
     ComposeStacks stacks = new ComposeStacks(view);
@@ -61,6 +61,6 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
     if (seesStacks && targetBeforeRewrite.segments().equals(List.of("events"))) {
       return new ProjectEvents(live, rights.get()).respond(targetBeforeRewrite);
     }
-    return new ProjectChanges(engine, stacks, rights.get(), request, !seesStacks).refusal();
+    return new StackChangeGuard(engine, stacks, rights.get(), request, !seesStacks).refusal();
   }
 }

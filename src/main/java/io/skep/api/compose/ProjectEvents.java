@@ -29,7 +29,7 @@ import org.apache.pekko.util.ByteString;
  * follow new containers of a stack. They are derived from the swarm's state, because the engine
  * knows only the containers of its own node.
  */
-record ProjectEvents(LiveView live, Rights rights) {
+record ProjectEvents(LiveView liveView, Rights rights) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -42,19 +42,19 @@ record ProjectEvents(LiveView live, Rights rights) {
     return LabelFilter.of(filters)
         .value(ComposeLabels.PROJECT)
         .filter(_ -> List.of("container").equals(filters.get("type")))
-        .filter(new ComposeStacks(live.current())::hasStack)
+        .filter(new ComposeStacks(liveView.current())::hasStack)
         .map(stack -> ApiResponse.stream(200, Optional.of("application/json"), events(stack)));
   }
 
   private Source<ByteString, ?> events(String stack) {
-    ComposeEventTracker slots =
+    ComposeEventTracker tracker =
         new ComposeEventTracker(
             stack, it -> rights.allows(new Action(Verb.READ, Kind.SERVICE, it.spec().labels())));
     // Discard the initial changes, because Compose has already listed the existing containers.
-    var _ = slots.changes(live.current(), Instant.now());
-    return Source.tick(POLL_INTERVAL, POLL_INTERVAL, live)
-        .takeWhile(_ -> !live.isClosed())
-        .mapConcat(_ -> slots.changes(live.current(), Instant.now()))
+    var _ = tracker.changes(liveView.current(), Instant.now());
+    return Source.tick(POLL_INTERVAL, POLL_INTERVAL, liveView)
+        .takeWhile(_ -> !liveView.isClosed())
+        .mapConcat(_ -> tracker.changes(liveView.current(), Instant.now()))
         .map(ProjectEvents::line);
   }
 

@@ -66,7 +66,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     }
     List<JsonNode> all = new ArrayList<>();
     if (rights.allows(new Action(Verb.READ, Kind.CONTAINER))) {
-      all.addAll(plainContainers(target));
+      all.addAll(standaloneContainers(target));
     }
     SwarmView view = stacks.view();
     List<TaskContainer> matching =
@@ -100,7 +100,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
         .anyMatch(labels -> rights.allows(new Action(Verb.READ, Kind.SERVICE, labels)));
   }
 
-  private List<JsonNode> plainContainers(RequestTarget target) {
+  private List<JsonNode> standaloneContainers(RequestTarget target) {
     ApiVersion version = target.version().orElse(ApiVersion.MAXIMUM);
     return entries(ApiException.await(engine.get(version, "/containers/json?" + target.rawQuery())))
         .stream()
@@ -108,7 +108,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
             entry -> {
               HostContainer container = LocalContainers.fromListEntry(entry);
               return container.service().isEmpty()
-                  && (container.running() || stacks.successorOf(container).isEmpty());
+                  && (container.running() || stacks.replacingService(container).isEmpty());
             })
         .toList();
   }
@@ -138,7 +138,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     ObjectNode labels = entry.withObject("/Labels", JsonNode.OverwriteMode.ALL, true);
     stacks.labels(task).orElseThrow().forEach(labels::put);
     ArrayNode ports = entry.withArray("/Ports", JsonNode.OverwriteMode.ALL, true);
-    PublishLabels publishing = PublishLabels.of(ReadableViews.labels(stacks.view(), task));
+    PublishLabels publishing = PublishLabels.of(ReadableViews.serviceLabels(stacks.view(), task));
     stacks.view().shared().addresses().of(task.serviceId()).stream()
         .flatMap(addresses -> addresses.ports().stream())
         .filter(Endpoints::isIngress)
@@ -154,7 +154,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
             !it.has("PublicPort")
                 && it.path("PrivatePort").asLong() == port.targetPort()
                 && it.path("Type").asText().equals(protocol));
-    for (String cidr : scope.blocks()) {
+    for (String cidr : scope.cidrs()) {
       ports
           .addObject()
           .put("IP", cidr.replaceFirst("/.*", ""))
@@ -164,7 +164,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     }
   }
 
-  private static List<JsonNode> entries(EngineClient.Answer response) {
+  private static List<JsonNode> entries(EngineClient.Response response) {
     try {
       JsonNode body = Json.tree(response.body());
       if (response.head().status() != 200) {

@@ -17,7 +17,8 @@ import java.util.List;
 public record ProjectNetworks(SwarmLifecycle lifecycle) {
   public Handler wrap(String method, Handler handler) {
     return request ->
-        method.equals("GET") && ComposeClients.seesStacks(request.headers(), lifecycle.defaults())
+        method.equals("GET")
+                && ComposeClients.isShownStacks(request.headers(), lifecycle.defaultsVersion())
             ? handler.handle(request).thenApply(ProjectNetworks::addComposeLabels)
             : handler.handle(request);
   }

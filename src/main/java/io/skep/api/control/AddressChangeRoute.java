@@ -50,7 +50,7 @@ public final class AddressChangeRoute {
    */
   public record Moved(String address, String raft, String control) {
     public static Moved to(SwarmState state) {
-      return new Moved(state.advertiseAddress(), state.raft(), state.advertised());
+      return new Moved(state.advertiseAddress(), state.raftAddress(), state.controlAddress());
     }
 
     /** Throws a {@link ControlException} unless all addresses are well-formed. */
@@ -111,7 +111,7 @@ public final class AddressChangeRoute {
     ManagerStatus managerStatus = node.managerStatus();
     return managerStatus == null
         || (managerStatus.address().equals(addresses.control())
-            && manager.managers().members().stream()
+            && manager.raftGroup().members().stream()
                 .noneMatch(
                     it -> it.id().equals(id.value()) && !it.address().equals(addresses.raft())));
   }
@@ -132,7 +132,7 @@ public final class AddressChangeRoute {
 
   /** Returns the request's addresses; fails if another host may still be running as the node. */
   private CompletionStage<Moved> verifiedAddresses(ControlRequest request) {
-    if (!manager.leads() || !manager.managers().hasQuorum()) {
+    if (!manager.isActiveLeader() || !manager.raftGroup().hasQuorum()) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     NodeId id = request.identity().node();
@@ -191,7 +191,7 @@ public final class AddressChangeRoute {
       return addressSet;
     }
     return addressSet
-        .thenCompose(done -> manager.managers().add(id.value(), addresses.raft()))
+        .thenCompose(done -> manager.raftGroup().add(id.value(), addresses.raft()))
         .exceptionally(AddressChangeRoute::rethrow)
         .thenCompose(
             done ->

@@ -85,7 +85,7 @@ public final class ContainerAttachmentRoute {
   }
 
   private NodeId callerIfLeading(ControlRequest request) {
-    if (!manager.leads() || !manager.managers().hasQuorum()) {
+    if (!manager.isActiveLeader() || !manager.raftGroup().hasQuorum()) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     return request.identity().node();
@@ -126,7 +126,7 @@ public final class ContainerAttachmentRoute {
     SwarmView view = manager.view().current();
     Network network = Objects.requireNonNull(view.shared().networks().get(id)).value();
     ContainerEndpoint endpoint = network.containers().get(container);
-    OverlayNetwork overlay = NetworkFeed.network(view, id).orElse(null);
+    OverlayNetwork overlay = NetworkFeed.overlayNetwork(view, id).orElse(null);
     String address = endpoint == null ? null : endpoint.address();
     if (overlay == null || address == null) {
       throw new ControlException(503, "network " + network.name() + " has just been removed");

@@ -12,8 +12,8 @@ public interface LocalManager {
   Commands commands();
 
   /** The Raft group. */
-  Managers managers();
+  Managers raftGroup();
 
   /** Whether this manager is the leader and accepts commands. */
-  boolean leads();
+  boolean isActiveLeader();
 }

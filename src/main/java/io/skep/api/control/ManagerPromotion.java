@@ -37,7 +37,7 @@ public final class ManagerPromotion {
   public static final String READY_PATH = "/control/v1/ready";
 
   /** The status when a new manager is not reachable at the address that it advertises. */
-  public static final int NOT_REACHED = 424;
+  public static final int MANAGER_UNREACHABLE = 424;
 
   /**
    * Sent by a new manager when its journal is ready to join the Raft group.
@@ -53,15 +53,19 @@ public final class ManagerPromotion {
 
   private final LocalManager manager;
   private final NodeKeys nodeKeys;
-  private final String journal;
+  private final String journalLocation;
   private final InstantSource clock;
   private final IdSource ids;
 
   public ManagerPromotion(
-      LocalManager manager, NodeKeys keys, String journal, InstantSource clock, IdSource ids) {
+      LocalManager manager,
+      NodeKeys keys,
+      String journalLocation,
+      InstantSource clock,
+      IdSource ids) {
     this.manager = manager;
     this.nodeKeys = keys;
-    this.journal = journal;
+    this.journalLocation = journalLocation;
     this.clock = clock;
     this.ids = ids;
   }
@@ -77,10 +81,11 @@ public final class ManagerPromotion {
    * know yet that the requesting node was demoted or removed.
    */
   private CompletionStage<HttpResponse> keys(ControlRequest request) {
-    request.discard();
+    request.discardBody();
     requireLeading();
     LOG.info("sending the managers' shared keys to node {}", request.identity().node());
-    return CompletableFuture.completedFuture(ControlJson.ok(nodeKeys.shared(journal)));
+    return CompletableFuture.completedFuture(
+        ControlJson.ok(nodeKeys.exportShared(journalLocation)));
   }
 
   private CompletionStage<HttpResponse> ready(ControlRequest request) {
@@ -93,7 +98,7 @@ public final class ManagerPromotion {
   }
 
   private void requireLeading() {
-    if (!manager.leads() || !manager.managers().hasQuorum()) {
+    if (!manager.isActiveLeader() || !manager.raftGroup().hasQuorum()) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
   }
@@ -113,7 +118,7 @@ public final class ManagerPromotion {
     if (cause instanceof MembershipException refused) {
       boolean notReached = refused.reason() == MembershipException.Reason.NOT_REACHED;
       throw new ControlException(
-          notReached ? NOT_REACHED : 503, String.valueOf(refused.getMessage()));
+          notReached ? MANAGER_UNREACHABLE : 503, String.valueOf(refused.getMessage()));
     }
     throw new CompletionException(cause);
   }
@@ -125,8 +130,8 @@ public final class ManagerPromotion {
     if (!hasManagerRole(node)) {
       throw new ControlException(409, "node " + node + " should be a worker");
     }
-    int format = manager.view().current().format();
-    if (Math.max(ready.format(), Release.FIRST.format()) < format) {
+    int format = manager.view().current().storageFormat();
+    if (Math.max(ready.format(), Release.V0_1.format()) < format) {
       throw new ControlException(
           409,
           "node %s cannot read the swarm's events of format %d: upgrade it to Skep %s"
@@ -139,7 +144,7 @@ public final class ManagerPromotion {
             Principal.node(node),
             Cause.command(ids.next(), "join the managers' group at " + ready.raft()));
     return manager
-        .managers()
+        .raftGroup()
         .add(node.value(), ready.raft())
         .exceptionally(ManagerPromotion::rethrow)
         .thenCompose(

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route by which a manager without a leader exchanges addresses with another manager. */
-public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
+public record ManagerSearchRoute(SwarmState self, ManagerHints addressHints) {
   public static final String SEARCH_PATH = "/control/v1/address/search";
 
   /**
@@ -38,10 +38,13 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints hints) {
         .json(AddressChangeRoute.Moved.class) // The caller's current addresses.
         .thenApply(
             addresses -> {
-              hints.announce(caller, addresses.validate().control());
+              addressHints.announce(caller, addresses.validate().control());
               return ControlJson.ok(
                   new Found(
-                      self.nodeId().value(), self.raft(), self.advertised(), hints.announced()));
+                      self.nodeId().value(),
+                      self.raftAddress(),
+                      self.controlAddress(),
+                      addressHints.announced()));
             });
   }
 }

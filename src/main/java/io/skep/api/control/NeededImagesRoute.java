@@ -36,13 +36,13 @@ public final class NeededImagesRoute {
 
   private final LiveView view;
   private final SwarmJournal journal;
-  private final NeededImages needed;
+  private final NeededImages neededImages;
   private final Executor blockingExecutor;
 
   public NeededImagesRoute(LiveView view, SwarmJournal journal, Executor blockingExecutor) {
     this.view = view;
     this.journal = journal;
-    this.needed = new NeededImages(new EventHistory(journal.log())::eventsOf);
+    this.neededImages = new NeededImages(new EventHistory(journal.log())::eventsOf);
     this.blockingExecutor = blockingExecutor;
   }
 
@@ -69,9 +69,9 @@ public final class NeededImagesRoute {
     return journal
         .lastIndexIfLeader()
         .thenCompose(
-            length ->
+            lastIndex ->
                 view.whenReached(
-                    length.orElseThrow(
+                    lastIndex.orElseThrow(
                         () ->
                             new ControlException(
                                 ForwardedRequest.NOT_LEADER, "this manager does not lead"))))
@@ -79,10 +79,10 @@ public final class NeededImagesRoute {
   }
 
   private HttpResponse respond(SwarmView current, Question query) {
-    if (!current.allows(Feature.IMAGE_CLEANUP)) {
+    if (!current.supports(Feature.IMAGE_CLEANUP)) {
       return ControlJson.error(NOT_YET_SUPPORTED, "the upgrade is not finished");
     }
-    Set<String> references = needed.find(current, query.keep());
+    Set<String> references = neededImages.find(current, query.keep());
     return ControlJson.ok(
         new Needed(
             query.images().stream()

@@ -31,7 +31,7 @@ public final class NetworkCheckRoute {
 
   private CompletionStage<HttpResponse> check(ControlRequest request) {
     NodeId node = request.identity().node();
-    if (!manager.leads()) {
+    if (!manager.isActiveLeader()) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     if (manager.view().current().node(node).filter(entry -> entry.value().isReady()).isEmpty()) {

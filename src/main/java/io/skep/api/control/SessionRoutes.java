@@ -36,7 +36,7 @@ public final class SessionRoutes {
 
   private CompletionStage<HttpResponse> openSession(ControlRequest request) {
     return CompletableFuture.completedFuture(
-        request.session(
+        request.upgradeToSession(
             SessionServer.sessionActor(
                 system, sessionServer, request.identity().node(), request.remoteAddress())));
   }

@@ -82,7 +82,7 @@ public final class SwarmJoinService implements JoinService {
   }
 
   @Override
-  public String root() {
+  public String rootCertificate() {
     return trustRoot(cluster());
   }
 
@@ -113,13 +113,16 @@ public final class SwarmJoinService implements JoinService {
 
   @Override
   public LeaderInfo leader() {
-    return manager.leads()
-        ? new LeaderInfo.Here()
-        : leader.get().<LeaderInfo>map(LeaderInfo.At::new).orElseGet(LeaderInfo.Unknown::new);
+    return manager.isActiveLeader()
+        ? new LeaderInfo.ThisNode()
+        : leader
+            .get()
+            .<LeaderInfo>map(LeaderInfo.OtherNode::new)
+            .orElseGet(LeaderInfo.Unknown::new);
   }
 
   @Override
-  public CertificatePolicy policy(NodeId node, long knownRemovals) {
+  public CertificatePolicy policy(NodeId node, long knownRemovalIndex) {
     Cluster cluster = cluster();
     if (!isUpToDate.getAsBoolean()) {
       throw new ControlException(503, "this manager may not be up to date");
@@ -128,15 +131,15 @@ public final class SwarmJoinService implements JoinService {
     return new CertificatePolicy(
         role(cluster, node).toString(),
         issuer == null ? "" : issuer,
-        root(),
-        roster(manager.view().current(), knownRemovals));
+        rootCertificate(),
+        roster(manager.view().current(), knownRemovalIndex));
   }
 
-  private Roster roster(SwarmView view, long knownRemovals) {
+  private Roster roster(SwarmView view, long knownRemovalIndex) {
     return new Roster( // the managers, and the nodes removed since that log index
         view.removedNodes().lastIndex(),
         List.copyOf(manager.view().managers().keySet()),
-        view.removedNodes().removedAfter(knownRemovals));
+        view.removedNodes().removedAfter(knownRemovalIndex));
   }
 
   private NodeRole role(Cluster cluster, NodeId node) {
@@ -217,7 +220,7 @@ public final class SwarmJoinService implements JoinService {
                   cluster.id().value(),
                   role.toString(),
                   chain,
-                  root(),
+                  rootCertificate(),
                   // The leader comes first, because the node tries the managers in this order.
                   managers().stream()
                       .sorted(Comparator.comparing(each -> !each.leader()))
@@ -242,11 +245,11 @@ public final class SwarmJoinService implements JoinService {
     NodeRole role = role(cluster, node);
     return certificateIssuer
         .sign(cluster, request.request(), new Identity(cluster.id(), node, role))
-        .thenApply(chain -> new RenewalResponse(role.toString(), chain, root()));
+        .thenApply(chain -> new RenewalResponse(role.toString(), chain, rootCertificate()));
   }
 
   /** Renews this manager's own certificate without the leader, if it is still a manager. */
-  public CompletionStage<RenewalResponse> renewOwn(NodeId self, RenewalRequest request) {
+  public CompletionStage<RenewalResponse> renewOwnCertificate(NodeId self, RenewalRequest request) {
     Cluster cluster = cluster();
     NodeRole role = role(cluster, self);
     if (role != NodeRole.MANAGER) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -30,25 +30,27 @@ import java.util.stream.Stream;
  * the response, {@code kept} is the reason why a copy stays, and {@code unique} says that it may
  * hold data that its slots (replica positions, such as {@code db.1}) no longer have.
  */
-record CopyPruning(Gate gate) implements Handler {
+record CopyPruning(ManagerGate gate) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    JsonNode body = DataRoutes.parseBody(request, Set.of("service", "copies"));
+    ActiveSwarm swarm = gate.activeSwarm();
+    JsonNode body = LocalVolumeRoutes.parseBody(request, Set.of("service", "copies"));
     if ((body.has("service") && !body.get("service").isTextual())
         || (body.has("copies") && !body.get("copies").isArray())) {
       throw new ApiException(
           400, "invalid body (expected: a text in service, and a list in copies)");
     }
-    LocalData data = DataRoutes.localData(swarm);
+    LocalData data = LocalVolumeRoutes.localData(swarm);
     String service = body.path("service").asText("");
-    if (!service.isEmpty() && data.of(service).isEmpty() && data.service(service).isEmpty()) {
+    if (!service.isEmpty()
+        && data.recordsOf(service).isEmpty()
+        && data.service(service).isEmpty()) {
       throw new ApiException(404, "service " + service + " not found");
     }
     Set<String> selectedCopies =
         body.path("copies").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
     List<VolumeRecord> copies =
-        CopyRemoval.of(data, service).stream()
+        CopyRemoval.candidates(data, service).stream()
             .map(CopyRemoval::copy)
             .filter(
                 copy ->
@@ -68,7 +70,7 @@ record CopyPruning(Gate gate) implements Handler {
   /** Removes one copy, after a fresh check of the nodes and then of the current swarm state. */
   private CompletionStage<ObjectNode> remove(
       ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
-    CopyRemoval planned = new CopyRemoval(DataRoutes.localData(swarm), copy);
+    CopyRemoval planned = new CopyRemoval(LocalVolumeRoutes.localData(swarm), copy);
     return new VolumeSurveys(gate)
         .query(
             request.principal(),
@@ -77,10 +79,10 @@ record CopyPruning(Gate gate) implements Handler {
             request.isDryRun())
         .thenCompose(
             surveys -> {
-              LocalData data = DataRoutes.localData(swarm);
+              LocalData data = LocalVolumeRoutes.localData(swarm);
               CopyRemoval removal = new CopyRemoval(data, copy);
               ObjectNode json =
-                  new DataJson(data, request.isDryRun() ? surveys : Map.of()).copy(copy);
+                  new DataJson(data, request.isDryRun() ? surveys : Map.of()).copyJson(copy);
               json.put(
                   "unique",
                   copy.users().stream().anyMatch(user -> user.loss() != SlotUse.Loss.NONE));
@@ -89,7 +91,7 @@ record CopyPruning(Gate gate) implements Handler {
                   .distinct()
                   .forEach(json.putArray("slots")::add);
               String obstacle =
-                  !CopyRemoval.of(data, copy.services().getFirst()).contains(removal)
+                  !CopyRemoval.candidates(data, copy.services().getFirst()).contains(removal)
                       ? "it has changed meanwhile"
                       : removal.obstacle(surveys).orElse("");
               if (!obstacle.isEmpty() || request.isDryRun()) {
@@ -98,14 +100,14 @@ record CopyPruning(Gate gate) implements Handler {
               CompletionStage<?> deleted =
                   removal.isUnreachable()
                       ? CompletableFuture.completedStage(null)
-                      : DataRoutes.sendCommand(
+                      : LocalVolumeRoutes.sendCommand(
                           swarm,
                           data.host(data.currentNode(copy.host())),
                           new AgentQuestion.RemoveCopy(copy.name()));
               return deleted
                   .thenCompose(
                       _ ->
-                          DataRoutes.record(
+                          LocalVolumeRoutes.recordEvent(
                                   swarm,
                                   request,
                                   new DataEvent.VolumeDropped(

@@ -44,7 +44,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     for (VolumeRecord old : records) {
       // An old copy whose slot has no current copy gets its own entry, so that it is not hidden.
       old.users().stream()
-          .filter(user -> isVisible.test(user) && !data.isCurrent(old, user))
+          .filter(user -> isVisible.test(user) && !data.isCurrentCopy(old, user))
           .map(user -> data.currentCopy(old, user).filter(entries::containsKey).orElse(old))
           .distinct()
           .forEach(current -> entries.computeIfAbsent(current, _ -> new ArrayList<>()).add(old));
@@ -57,7 +57,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   private ObjectNode entry(
       VolumeRecord record, List<VolumeRecord> older, Predicate<SlotUse> isVisible) {
     List<SlotUse> users = data.currentUsers(record).stream().filter(isVisible).toList();
-    ObjectNode json = copy(record).put("id", record.content().id());
+    ObjectNode json = copyJson(record).put("id", record.content().id());
     json.put(
         "policy",
         users.stream()
@@ -85,7 +85,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     older.forEach(
         old ->
             copies.add(
-                copy(old)
+                copyJson(old)
                     .put(
                         "left",
                         old.users().stream()
@@ -102,7 +102,8 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                         .filter(
                             user ->
                                 isVisible.test(user)
-                                    && (users.isEmpty() || users.stream().anyMatch(user::sameAs)))
+                                    && (users.isEmpty()
+                                        || users.stream().anyMatch(user::isSameMount)))
                         .flatMap(user -> DataFault.of(data, each, user).stream()))
             .findFirst();
     json.put("problem", fault.map(DataFault::reason).orElse(""));
@@ -111,7 +112,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
     return json;
   }
 
-  ObjectNode copy(VolumeRecord record) {
+  ObjectNode copyJson(VolumeRecord record) {
     NodeId id = data.currentNode(record.host());
     ObjectNode json = Json.object().put("name", record.name());
     json.putObject("node")
@@ -137,7 +138,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   }
 
   /** Returns the plan to restore a backup, with its task if an earlier request has started one. */
-  ObjectNode restore(BackupRestore.Plan plan, Optional<TaskId> run) {
+  ObjectNode restorePlan(BackupRestore.Plan plan, Optional<TaskId> run) {
     ObjectNode json =
         Json.object()
             .put("slot", plan.slot())

@@ -1,8 +1,8 @@
 package io.skep.api.data;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Queries nodes for the state of local volumes, through the leader, which has their sessions. */
-public record VolumeSurveys(Gate gate) {
+public record VolumeSurveys(ManagerGate gate) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "volume-survey";
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
@@ -62,8 +62,8 @@ public record VolumeSurveys(Gate gate) {
   }
 
   private CompletionStage<ApiResponse> queryAgents(ApiRequest request) {
-    Query query = InternalRequest.read(request, Query.class);
-    ActiveSwarm swarm = gate.manager();
+    Query query = InternalRequest.parseBody(request, Query.class);
+    ActiveSwarm swarm = gate.activeSwarm();
     Map<String, VolumeSurvey> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             query.volumes().entrySet().stream()

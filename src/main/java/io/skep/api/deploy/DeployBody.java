@@ -74,8 +74,8 @@ record DeployBody(JsonNode json) {
 
   DeploymentSpec spec(SwarmView view, String stack, @Nullable DeploymentId undoes) {
     Boolean overlap = json.hasNonNull("overlap") ? flag("overlap", false) : null;
-    if (overlap != null && !view.allows(Feature.OVERLAP_OPTION)) {
-      throw ErrorResponses.of(Feature.OVERLAP_OPTION.refusal());
+    if (overlap != null && !view.supports(Feature.OVERLAP_OPTION)) {
+      throw ErrorResponses.of(Feature.OVERLAP_OPTION.unsupportedRejection());
     }
     String timeoutText = text("timeout");
     Duration timeout =

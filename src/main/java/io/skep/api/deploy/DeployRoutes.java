@@ -2,7 +2,7 @@ package io.skep.api.deploy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -20,7 +20,7 @@ import io.skep.entity.deployment.DeploymentCommand.StartDeployment;
 import io.skep.entity.deployment.Operation;
 import io.skep.model.DeploymentId;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.inventory.Inventories;
 import io.skep.orchestrator.deploy.DeploymentForecast;
 import io.skep.orchestrator.deploy.ImageSteps;
@@ -44,7 +44,8 @@ import java.util.stream.Stream;
  * (what exists on their hosts), and forecasts where the tasks would run.
  */
 public final class DeployRoutes {
-  private final Gate gate; // sends requests to the leader, or delays reads until they are current
+  private final ManagerGate
+      gate; // sends requests to the leader, or delays reads until they are current
   private final Idempotency idempotency;
 
   /** A draft before the node checks, and the fingerprint of the plan that the client confirmed. */
@@ -56,7 +57,7 @@ public final class DeployRoutes {
 
   private record Plan(Draft draft, DeploymentForecast.Outcome outcome) {}
 
-  public DeployRoutes(Gate gate, Idempotency idempotency) {
+  public DeployRoutes(ManagerGate gate, Idempotency idempotency) {
     this.gate = gate;
     this.idempotency = idempotency;
   }
@@ -75,7 +76,7 @@ public final class DeployRoutes {
   }
 
   private Drafter parseStack(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     return Drafts.ofStack(
         swarm,
         swarm.view().current(),
@@ -92,9 +93,9 @@ public final class DeployRoutes {
   private Handler operationHandler(Operation operation) {
     return planHandler(
         request -> {
-          ActiveSwarm swarm = gate.manager();
+          ActiveSwarm swarm = gate.activeSwarm();
           return swarm
-              .questions()
+              .queryPools()
               .submit(
                   QueryPools.Kind.PLANS,
                   request,
@@ -119,10 +120,10 @@ public final class DeployRoutes {
                     .thenApply(plan -> ApiResponse.json(200, json(request, plan))));
     Handler deploy =
         gate.onLeader(
-            idempotency.once(
+            idempotency.oncePerKey(
                 request ->
-                    Mutations.run(
-                        gate.manager(),
+                    Mutations.runAudited(
+                        gate.activeSwarm(),
                         request,
                         EntityKind.DEPLOYMENT,
                         request.variable("id"),
@@ -143,15 +144,15 @@ public final class DeployRoutes {
   /** Builds the plan in stages, so that no planning thread is blocked while the nodes respond. */
   private CompletionStage<Plan> buildPlan(
       ApiRequest request, Function<ApiRequest, Drafter> parser) {
-    ActiveSwarm swarm = gate.manager();
-    QueryPools threads = swarm.questions();
-    CompletionStage<Drafter> surveyed =
+    ActiveSwarm swarm = gate.activeSwarm();
+    QueryPools threads = swarm.queryPools();
+    CompletionStage<Drafter> withImageFacts =
         request.attachment() instanceof Drafter authorized
             ? CompletableFuture.completedStage(authorized)
             : threads
                 .submit(QueryPools.Kind.PLANS, request, () -> parser.apply(request))
                 .thenCompose(drafter -> drafter.withImageSurvey(swarm, request));
-    return surveyed
+    return withImageFacts
         .thenCompose(
             drafter ->
                 threads.submit(
@@ -169,7 +170,7 @@ public final class DeployRoutes {
                                         swarm,
                                         request,
                                         pending,
-                                        pending.checks().complete(inventories)))))
+                                        pending.checks().completeDraft(inventories)))))
         .thenCompose(plan -> checkPinnedImages(swarm, request, plan))
         .thenCompose(
             plan ->
@@ -179,7 +180,7 @@ public final class DeployRoutes {
 
   /** Queries the nodes, except for a dry run that accepts stale data, which must need no leader. */
   private CompletionStage<Inventories> queryInventories(ApiRequest request, PendingDraft pending) {
-    return request.isDryRun() && Gate.acceptsStale(request.headers())
+    return request.isDryRun() && ManagerGate.acceptsStale(request.headers())
         ? CompletableFuture.completedStage(
             new Inventories(
                 Map.of(),
@@ -194,12 +195,12 @@ public final class DeployRoutes {
       ActiveSwarm swarm, ApiRequest request, Plan plan) {
     EarlierImages images = new EarlierImages(plan.draft());
     if (!plan.outcome().refusals().isEmpty()
-        || images.names().isEmpty()
-        || (request.isDryRun() && Gate.acceptsStale(request.headers()))) {
+        || images.imageNames().isEmpty()
+        || (request.isDryRun() && ManagerGate.acceptsStale(request.headers()))) {
       return CompletableFuture.completedStage(plan);
     }
     return new ImageSurvey(swarm, request.principal())
-        .find(images.names(), images.nodes())
+        .findOnNodes(images.imageNames(), images.possibleSenders())
         .thenApply(images::refusals)
         .thenApply(
             refusals ->
@@ -212,7 +213,7 @@ public final class DeployRoutes {
 
   private static PendingDraft createDraft(ActiveSwarm swarm, ApiRequest request, Drafter drafter) {
     SwarmView view = swarm.view().current();
-    Draft draft = drafter.draft(swarm, view, ErrorResponses.meta(request));
+    Draft draft = drafter.draft(swarm, view, ErrorResponses.commandMeta(request));
     DeploymentRules.checkStart(view, draft.spec().stack())
         .ifPresent(
             rejection -> {
@@ -236,8 +237,8 @@ public final class DeployRoutes {
             ? DeploymentForecast.of(
                 pending.view(),
                 draft.startEvent(),
-                ErrorResponses.meta(request),
-                swarm.questions().planBudget(request))
+                ErrorResponses.commandMeta(request),
+                swarm.queryPools().planBudget(request))
             : new DeploymentForecast.Outcome(
                 Map.of(), Map.of(), draft.problems(), draft.problems().isEmpty()));
   }
@@ -254,7 +255,7 @@ public final class DeployRoutes {
   private static ObjectNode json(ApiRequest request, Plan plan) {
     return ApprovalHeader.markIfApprovalNeeded(
         request,
-        new DraftJson(plan.draft(), Masking.unless(request.query().flag("reveal")))
+        new DraftJson(plan.draft(), SecretMasking.unlessRevealed(request.query().flag("reveal")))
             .json(plan.outcome()));
   }
 
@@ -263,18 +264,18 @@ public final class DeployRoutes {
       throw new ApiException(
           400, "nothing was changed: " + String.join("; ", plan.outcome().refusals()));
     }
-    ObjectNode response = new DraftJson(plan.draft(), Masking.ON).addWarnings(Json.object());
+    ObjectNode response = new DraftJson(plan.draft(), SecretMasking.ON).addWarnings(Json.object());
     if (!plan.draft().changes().hasChanges()) {
       return CompletableFuture.completedStage(ApiResponse.json(200, response));
     }
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     DeploymentId id = new DeploymentId(swarm.ids().next());
     return swarm
         .commands()
         .deployment(
             id,
             new StartDeployment(ImageSteps.addTo(plan.draft().startEvent(), plan.outcome())),
-            ErrorResponses.meta(request))
+            ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.json(202, response.put("id", id.value())));
   }

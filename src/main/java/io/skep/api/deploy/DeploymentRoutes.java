@@ -3,7 +3,7 @@ package io.skep.api.deploy;
 import io.skep.access.HistoryVisibility;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 public final class DeploymentRoutes {
   private static final String PATH = "/skep/v1/deployments";
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor diskExecutor;
 
-  public DeploymentRoutes(Gate gate, Executor diskExecutor) {
+  public DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
     this.gate = gate;
     this.diskExecutor = diskExecutor;
   }
@@ -44,8 +44,8 @@ public final class DeploymentRoutes {
   public Router.Builder addTo(Router.Builder routes) {
     new OutputRoutes(gate, diskExecutor).addTo(routes, PATH + "/{id}/output", this::failedService);
     return routes
-        .get(PATH, gate.consistentRead(gate.ofView(this::list)))
-        .get(PATH + "/{id}", gate.consistentRead(gate.ofView(this::inspect)))
+        .get(PATH, gate.consistentRead(gate.withView(this::list)))
+        .get(PATH + "/{id}", gate.consistentRead(gate.withView(this::inspect)))
         .post(PATH + "/{id}/cancel", gate.onLeader(this::cancel));
   }
 
@@ -60,7 +60,7 @@ public final class DeploymentRoutes {
             all
                 .newest(
                     each ->
-                        visibility.canSee(each.topic())
+                        visibility.canSee(each.accessScope())
                             && (stack.isEmpty() || stack.equals(each.spec().stack())))
                 .stream()
                 .map(id -> DeploymentJson.summary(view, id, all.get(id).orElseThrow()))
@@ -69,14 +69,14 @@ public final class DeploymentRoutes {
 
   private FoundDeployment find(SwarmView view, ApiRequest request) {
     return FoundDeployment.named(
-        gate.manager().history(), view, ClientVisibility.of(request), request.variable("id"));
+        gate.activeSwarm().history(), view, ClientVisibility.of(request), request.variable("id"));
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = source.get();
     boolean mayQueryNodes =
-        !Gate.acceptsStale(request.headers())
+        !ManagerGate.acceptsStale(request.headers())
             && AsOf.of(request.query(), request.headers()).isEmpty();
     return CompletableFuture.supplyAsync(() -> find(view, request), diskExecutor)
         .thenCompose(
@@ -90,7 +90,10 @@ public final class DeploymentRoutes {
                                 200,
                                 DeploymentJson.withImages(
                                     DeploymentJson.details(
-                                        view, found, gate.time(request, view), swarm.limits()),
+                                        view,
+                                        found,
+                                        gate.effectiveTime(request, view),
+                                        swarm.limits()),
                                     view,
                                     found.value(),
                                     transfers)),
@@ -106,7 +109,7 @@ public final class DeploymentRoutes {
   }
 
   private CompletionStage<ApiResponse> cancel(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     DeployBody body = DeployBody.of(request.jsonOrEmpty(), DeployBody.CANCEL_FIELDS);
     String message = body.text("message");
@@ -116,7 +119,7 @@ public final class DeploymentRoutes {
                 + new DisplayNames(view).principal(request.principal())
                 + (message.isEmpty() ? "" : ": " + message),
             body.flag("rollback", true));
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.DEPLOYMENT,
@@ -127,7 +130,7 @@ public final class DeploymentRoutes {
                     id ->
                         swarm
                             .commands()
-                            .deployment(id, command, ErrorResponses.meta(request))
+                            .deployment(id, command, ErrorResponses.commandMeta(request))
                             .thenAccept(ErrorResponses::requireDone)
                             .thenApply(_ -> ApiResponse.json(202, Map.of("id", id.value())))));
   }

@@ -13,7 +13,7 @@ import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.LeftData;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.image.PinnedImage;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.container.ImageName;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Renders a draft, the plan of a deployment that has not started, as JSON or as text. */
-public record DraftJson(Draft draft, Masking masking) {
+public record DraftJson(Draft draft, SecretMasking masking) {
   /** Returns one line for each change, for the person who approves it. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
@@ -73,16 +73,16 @@ public record DraftJson(Draft draft, Masking masking) {
         .forEach(step -> service(services.addObject(), step, outcome));
     addWarnings(json);
     outcome.refusals().forEach(json.putArray("refusals")::add);
-    return json.put("whole", outcome.complete()); // whether the simulation ran to the end
+    return json.put("whole", outcome.ranToEnd()); // whether the simulation ran to the end
   }
 
   /** Adds the warnings, and whether the files were read as Compose or as stack files. */
   ObjectNode addWarnings(ObjectNode json) {
-    StackInterpretation reading = draft.reading();
-    if (reading != null) {
-      json.put("readAs", reading.format()).put("readAsReason", reading.reason());
+    StackInterpretation interpretation = draft.interpretation();
+    if (interpretation != null) {
+      json.put("readAs", interpretation.format()).put("readAsReason", interpretation.reason());
     }
-    Set<String> harmless = reading == null ? Set.of() : reading.harmlessWarnings();
+    Set<String> harmless = interpretation == null ? Set.of() : interpretation.harmlessWarnings();
     draft.warnings().stream()
         .sorted(Comparator.comparing(harmless::contains))
         .forEach(json.putArray("warnings")::add);
@@ -131,19 +131,19 @@ public record DraftJson(Draft draft, Masking masking) {
     step.dependencies().stream().map(Dependency::service).forEach(json.putArray("after")::add);
     ArrayNode moves = json.putArray("moves"); // the simulated task starts and stops
     DisplayNames names = new DisplayNames(draft.view());
-    for (Forecast.Action move : outcome.moves().getOrDefault(step.name(), List.of())) {
+    for (Forecast.Action taskAction : outcome.taskActions().getOrDefault(step.name(), List.of())) {
       ObjectNode each =
           moves
               .addObject()
-              .put("action", move.kind() == Forecast.Action.Kind.START ? "start" : "stop")
-              .put("slot", move.slot());
-      Optional.ofNullable(move.node())
+              .put("action", taskAction.kind() == Forecast.Action.Kind.START ? "start" : "stop")
+              .put("slot", taskAction.slot());
+      Optional.ofNullable(taskAction.node())
           .ifPresent(node -> each.put("node", node.value()).put("name", names.node(node)));
-      if (move.canary()) {
+      if (taskAction.canary()) {
         each.put("canary", true);
       }
-      if (!move.leftBehind().isEmpty()) {
-        each.put("warning", LeftData.describe(move.leftBehind()));
+      if (!taskAction.volumesLeftBehind().isEmpty()) {
+        each.put("warning", LeftData.describe(taskAction.volumesLeftBehind()));
       }
     }
     ArrayNode pending = json.putArray("pending");
@@ -194,7 +194,7 @@ public record DraftJson(Draft draft, Masking masking) {
                     current.spec(),
                     step.action() == ServiceStep.Action.REVERT
                         ? to.spec()
-                        : AutomatedSpecs.updated(
+                        : AutomatedSpecs.afterUpdate(
                             current, new UpdateService(to.spec(), current.revision(), null))))
         .orElseGet(
             () ->

@@ -22,24 +22,24 @@ final class DraftLogins {
     if (!draft.problems().isEmpty()) {
       return CompletableFuture.completedStage(draft);
     }
-    LoginSelector loginChecker = new LoginSelector(swarm);
+    LoginSelector selector = new LoginSelector(swarm);
     LoginCandidates candidates = new LoginCandidates(draft, new PlanningHistory(swarm.history()));
     List<CompletableFuture<CheckedStep>> steps =
         draft.changes().services().stream()
-            .map(step -> checkLogin(loginChecker, candidates, step).toCompletableFuture())
+            .map(step -> checkLogin(selector, candidates, step).toCompletableFuture())
             .toList();
     return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> withSteps(draft, steps.stream().map(CompletableFuture::join).toList()));
   }
 
   private static CompletionStage<CheckedStep> checkLogin(
-      LoginSelector loginChecker, LoginCandidates candidates, ServiceStep step) {
+      LoginSelector selector, LoginCandidates candidates, ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to == null) {
       return CompletableFuture.completedStage(new CheckedStep(step, List.of()));
     }
     LoginCandidates.Ranking logins = candidates.rank(step);
-    return loginChecker
+    return selector
         .select(to.spec().image(), logins.preferred(), logins.fallbacks())
         .thenApply(
             choice -> new CheckedStep(step.withRegistryAuth(choice.login()), choice.warnings()));
@@ -55,9 +55,9 @@ final class DraftLogins {
         draft.spec(),
         draft.changes().withServices(steps.stream().map(CheckedStep::step).toList()),
         draft.view(),
-        draft.compared(),
+        draft.comparedObjects(),
         Stream.concat(draft.warnings().stream(), warnings).toList(),
         draft.problems(),
-        draft.reading());
+        draft.interpretation());
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.api.deploy;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.model.Meta;
 import io.skep.orchestrator.deploy.draft.Draft;
@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  * again, and drafts again only if the swarm has changed. Thread-safe.
  */
 public final class Drafter implements ApiRequest.Attachment {
-  interface Rule {
+  interface DraftFunction {
     Draft apply(ActiveSwarm swarm, SwarmView view, Optional<StackImages> images, Meta meta);
   }
 
-  private final Rule rule;
+  private final DraftFunction drafting;
   private final @Nullable StackImages images;
   private @Nullable Draft cached;
   private long cachedAtIndex;
 
-  Drafter(@Nullable StackImages images, Rule rule) {
+  Drafter(@Nullable StackImages images, DraftFunction drafting) {
     this.images = images;
-    this.rule = rule;
+    this.drafting = drafting;
   }
 
   /** Empty unless the request has a valid Compose model. */
@@ -44,17 +44,17 @@ public final class Drafter implements ApiRequest.Attachment {
    * because it must work without a leader.
    */
   public CompletionStage<Drafter> withImageSurvey(ActiveSwarm swarm, ApiRequest request) {
-    return images == null || (request.isDryRun() && Gate.acceptsStale(request.headers()))
+    return images == null || (request.isDryRun() && ManagerGate.acceptsStale(request.headers()))
         ? CompletableFuture.completedStage(this)
         : new ImageSurvey(swarm, request.principal())
-            .complete(images)
-            .thenApply(surveyed -> new Drafter(surveyed, rule));
+            .survey(images)
+            .thenApply(surveyed -> new Drafter(surveyed, drafting));
   }
 
   /** Returns the draft for this state of the swarm. May block. */
   public synchronized Draft draft(ActiveSwarm swarm, SwarmView view, Meta meta) {
     if (cached == null || cachedAtIndex != view.index()) {
-      cached = rule.apply(swarm, view, images(), meta);
+      cached = drafting.apply(swarm, view, images(), meta);
       cachedAtIndex = view.index();
     }
     return cached;

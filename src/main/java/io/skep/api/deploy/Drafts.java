@@ -80,7 +80,7 @@ public final class Drafts {
           new StackImages(
               view,
               stack.spec(),
-              body.options(stack.reading().format()),
+              body.options(stack.interpretation().format()),
               body.imageHints(),
               service -> imageRights.apply(stack.spec().services(), service),
               ImageFacts.NONE),
@@ -103,7 +103,7 @@ public final class Drafts {
                   List.of(),
                   List.of(),
                   refused.problems(),
-                  refused.reading().orElse(null)));
+                  refused.interpretation().orElse(null)));
     }
   }
 
@@ -114,7 +114,7 @@ public final class Drafts {
       ComposeStack stack,
       StackOptions options,
       Meta meta) {
-    Draft draft = StackDraft.of(view, spec, stack.spec(), options, tools(swarm, meta));
+    Draft draft = StackDraft.of(view, spec, stack.spec(), options, draftContext(swarm, meta));
     List<String> warnings = new ArrayList<>(stack.warnings());
     for (ServiceStep step : draft.changes().services()) {
       failingServiceWarning(view, draft.changes(), step, meta.time()).ifPresent(warnings::add);
@@ -125,21 +125,22 @@ public final class Drafts {
                       .forEach(warning -> warnings.add(step.name() + ": " + warning)));
     }
     warnings.addAll(draft.warnings());
-    Set<String> harmless = new HashSet<>(stack.reading().harmlessWarnings());
-    warnings.stream().filter(KeptImages::isKeptNote).forEach(harmless::add);
+    Set<String> harmless = new HashSet<>(stack.interpretation().harmlessWarnings());
+    warnings.stream().filter(KeptImages::isImageKeptWarning).forEach(harmless::add);
     return new Draft(
-        spec.withFormat(stack.reading().format()),
+        spec.withFormat(stack.interpretation().format()),
         draft.changes(),
         draft.view(),
-        draft.compared(),
+        draft.comparedObjects(),
         warnings,
         draft.problems(),
-        new StackInterpretation(stack.reading().format(), stack.reading().reason(), harmless));
+        new StackInterpretation(
+            stack.interpretation().format(), stack.interpretation().reason(), harmless));
   }
 
-  private static StackDraft.Context tools(ActiveSwarm swarm, Meta meta) {
+  private static StackDraft.Context draftContext(ActiveSwarm swarm, Meta meta) {
     return new StackDraft.Context(
-        swarm.secrets(),
+        swarm.secretBox(),
         swarm.ids()::next,
         Drafts::validate,
         new PlanningHistory(swarm.history()),
@@ -173,8 +174,9 @@ public final class Drafts {
     }
   }
 
-  public static Drafter ofUndo(String id, JsonNode json) {
-    return new Drafter(null, (swarm, view, _, meta) -> undoDraft(swarm, view, id, json, meta));
+  public static Drafter ofUndo(String idOrPrefix, JsonNode json) {
+    return new Drafter(
+        null, (swarm, view, _, meta) -> undoDraft(swarm, view, idOrPrefix, json, meta));
   }
 
   private static Draft undoDraft(
@@ -194,7 +196,8 @@ public final class Drafts {
       throw new ApiException(
           400, "deployment %s is a restart, which cannot be undone".formatted(found.id()));
     }
-    return UndoDraft.of(view, spec, found.changes(swarm.history(), view), tools(swarm, meta));
+    return UndoDraft.of(
+        view, spec, found.changes(swarm.history(), view), draftContext(swarm, meta));
   }
 
   /** Parses a request to stop, start or restart a stack, or some of its services. */
@@ -206,8 +209,8 @@ public final class Drafts {
   private static Draft operationDraft(
       ActiveSwarm swarm, SwarmView view, Operation operation, String stack, JsonNode json) {
     DeployBody body = DeployBody.of(json, DeployBody.OPERATION_FIELDS);
-    if (!view.allows(Feature.STOPPED_SERVICES)) {
-      throw ErrorResponses.of(Feature.STOPPED_SERVICES.refusal());
+    if (!view.supports(Feature.STOPPED_SERVICES)) {
+      throw ErrorResponses.of(Feature.STOPPED_SERVICES.unsupportedRejection());
     }
     Set<String> members = OperationDraft.members(view, stack).keySet();
     if (members.isEmpty()) {

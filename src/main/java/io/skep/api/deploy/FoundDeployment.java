@@ -1,7 +1,7 @@
 package io.skep.api.deploy;
 
 import io.skep.access.HistoryVisibility;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.HistoryErrors;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.entity.deployment.Deployment;
@@ -26,11 +26,13 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
   public static FoundDeployment named(
       SwarmHistory history, SwarmView view, HistoryVisibility visibility, String nameOrId) {
     Deployments all = view.shared().deployments();
-    Supplier<Optional<FoundDeployment>> ofStack =
+    Supplier<Optional<FoundDeployment>> newestOfStack =
         () ->
             all
                 .newest(
-                    each -> each.spec().stack().equals(nameOrId) && visibility.canSee(each.topic()))
+                    each ->
+                        each.spec().stack().equals(nameOrId)
+                            && visibility.canSee(each.accessScope()))
                 .stream()
                 .findFirst()
                 .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()));
@@ -39,7 +41,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
         !nameOrId.isEmpty()
             && (all.get(new DeploymentId(nameOrId)).isPresent()
                 || replayFromLog(history, view, nameOrId).isPresent());
-    return (isFullId ? Optional.<FoundDeployment>empty() : ofStack.get())
+    return (isFullId ? Optional.<FoundDeployment>empty() : newestOfStack.get())
         .or(() -> withId(history, view, visibility, nameOrId))
         .orElseThrow(
             () ->
@@ -51,23 +53,25 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
 
   /** Finds a deployment by ID. A prefix works only for recent ones, which are still in memory. */
   public static Optional<FoundDeployment> withId(
-      SwarmHistory history, SwarmView view, HistoryVisibility visibility, String nameOrId) {
+      SwarmHistory history, SwarmView view, HistoryVisibility visibility, String idOrPrefix) {
     Deployments all = view.shared().deployments();
     List<DeploymentId> ids =
-        all.newest(each -> visibility.canSee(each.topic())).stream()
+        all.newest(each -> visibility.canSee(each.accessScope())).stream()
             .filter(
-                id -> nameOrId.length() >= MIN_ID_PREFIX_LENGTH && id.value().startsWith(nameOrId))
+                id ->
+                    idOrPrefix.length() >= MIN_ID_PREFIX_LENGTH
+                        && id.value().startsWith(idOrPrefix))
             .toList();
     if (ids.size() > 1) {
-      throw new ApiException(400, "deployment %s is ambiguous: %s".formatted(nameOrId, ids));
+      throw new ApiException(400, "deployment %s is ambiguous: %s".formatted(idOrPrefix, ids));
     }
     return ids.stream()
         .findFirst()
         .map(id -> new FoundDeployment(id, all.get(id).orElseThrow()))
         .or(
             () ->
-                replayFromLog(history, view, nameOrId)
-                    .filter(found -> visibility.canSee(found.value.topic())));
+                replayFromLog(history, view, idOrPrefix)
+                    .filter(found -> visibility.canSee(found.value.accessScope())));
   }
 
   private static Optional<FoundDeployment> replayFromLog(
@@ -98,6 +102,6 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
         instanceof DeploymentStarted started) {
       return started.changes();
     }
-    throw LostHistory.notFound(view, "deployment " + id + " not found");
+    throw HistoryErrors.notFound(view, "deployment " + id + " not found");
   }
 }

@@ -2,7 +2,7 @@ package io.skep.api.deploy;
 
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.inventory.ImageQueries;
-import io.skep.api.inventory.ImageQueries.Asked;
+import io.skep.api.inventory.ImageQueries.NodeQuery;
 import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.image.FoundImage;
@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 
 /** Finds out where a stack's images are available: first on the nodes, then in the registries. */
 record ImageSurvey(ActiveSwarm swarm, Principal principal) {
-  CompletionStage<StackImages> complete(StackImages initial) {
+  CompletionStage<StackImages> survey(StackImages initial) {
     return CompletableFuture.supplyAsync(
             () -> withStoredLogins(initial), Thread::startVirtualThread)
         .thenCompose(
             images ->
-                find(images.names(), images.nodes())
+                findOnNodes(images.namesToQuery(), images.nodesToQuery())
                     .thenCompose(
                         facts ->
                             queryRegistries(
@@ -42,8 +42,8 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
         .forEach(
             (image, login) ->
                 swarm
-                    .logins()
-                    .describe(image, swarm.secrets().decrypt(login))
+                    .loginCheck()
+                    .describe(image, swarm.secretBox().decrypt(login))
                     .ifPresent(
                         answer ->
                             resolved.put(image, DeployBody.parseDistribution(image, answer))));
@@ -51,10 +51,10 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
   }
 
   /** Asks the nodes which of the images they have. */
-  CompletionStage<ImageFacts> find(List<String> names, List<NodeId> nodes) {
+  CompletionStage<ImageFacts> findOnNodes(List<String> names, List<NodeId> nodes) {
     AgentQuestion find = new AgentQuestion.FindImages(names); // "Asked" pairs a node with a query.
     return new ImageQueries(swarm, principal)
-        .ask(nodes.stream().map(node -> new Asked(node, find)).toList())
+        .ask(nodes.stream().map(node -> new NodeQuery(node, find)).toList())
         .thenApply(
             answers -> {
               Map<NodeId, List<FoundImage>> found = new HashMap<>();
@@ -71,13 +71,14 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
     return image.id().matches("sha256:[0-9a-f]{64}");
   }
 
-  private CompletionStage<StackImages> queryRegistries(ImageQueries questions, StackImages images) {
-    Map<String, List<Asked>> byService = new HashMap<>();
+  private CompletionStage<StackImages> queryRegistries(
+      ImageQueries imageQueries, StackImages images) {
+    Map<String, List<NodeQuery>> byService = new HashMap<>();
     for (StackImages.Lookup lookup : images.lookups()) {
       List<String> logins =
           Stream.concat(
                   Stream.of(lookup.sentLogin()),
-                  Stream.ofNullable(lookup.storedLogin()).map(swarm.secrets()::decrypt))
+                  Stream.ofNullable(lookup.storedLogin()).map(swarm.secretBox()::decrypt))
               .filter(login -> !login.isEmpty())
               .toList();
       byService.put(
@@ -87,18 +88,19 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
                   login ->
                       new AgentQuestion.AskRegistry(
                           lookup.image(), login.isEmpty() ? null : new RegistryAuth(login)))
-              .flatMap(question -> lookup.nodes().stream().map(node -> new Asked(node, question)))
+              .flatMap(
+                  question -> lookup.nodes().stream().map(node -> new NodeQuery(node, question)))
               .toList());
     }
-    List<Asked> all = byService.values().stream().flatMap(List::stream).distinct().toList();
-    return questions
+    List<NodeQuery> all = byService.values().stream().flatMap(List::stream).distinct().toList();
+    return imageQueries
         .ask(all)
         .thenApply(
             answers -> {
               Map<String, List<ImageFacts.RegistryResponse>> responses = new HashMap<>();
               byService.forEach(
                   (service, queries) -> {
-                    for (Asked each : answers.isEmpty() ? List.<Asked>of() : queries) {
+                    for (NodeQuery each : answers.isEmpty() ? List.<NodeQuery>of() : queries) {
                       if (answers.get(all.indexOf(each))
                           instanceof AgentAnswer.RegistrySaid(String error)) {
                         responses
@@ -107,7 +109,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
                       }
                     }
                   });
-              return images.withFacts(new ImageFacts(images.facts().found(), responses));
+              return images.withFacts(new ImageFacts(images.facts().imagesByNode(), responses));
             });
   }
 }

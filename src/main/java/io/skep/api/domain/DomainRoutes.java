@@ -3,7 +3,7 @@ package io.skep.api.domain;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -34,7 +34,7 @@ public final class DomainRoutes {
   private static final int MAX_DOMAINS = 500;
   private static final int MAX_CONCURRENT_HANDSHAKES = 32;
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Semaphore handshakes = new Semaphore(MAX_CONCURRENT_HANDSHAKES);
 
   /** The queued or running TLS handshakes, by domain. Requests share them to bound their number. */
@@ -43,7 +43,7 @@ public final class DomainRoutes {
 
   private record Site(String domain, String service, String stack) {}
 
-  public DomainRoutes(Gate gate) {
+  public DomainRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -52,7 +52,7 @@ public final class DomainRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     String stack = request.query().text("stack");
     String service = request.query().text("service");
     List<Site> sites =

@@ -90,13 +90,13 @@ public final class EventsHandler implements Handler {
           ApiResponse.stream(
               stream.head().status(), stream.head().headers().value("Content-Type"), engineLines));
     }
-    EventSpan span = EventSpan.of(request.query());
+    EventTimeRange span = EventTimeRange.of(request.query());
     SwarmEventFilter filter = new SwarmEventFilter(request.filters(500));
     EventFormat format = format(request);
     VisibleEvents visible = new VisibleEvents(swarm.visibility(request));
     Source<ByteString, NotUsed> lines =
         visible
-            .ofEngine(
+            .filterEngineEvents(
                 engineLines.via(
                     Framing.delimiter(NEWLINE, MAX_EVENT_BYTES, FramingTruncation.ALLOW)))
             .map(line -> format.adaptEngineLine(line.concat(NEWLINE)));
@@ -106,9 +106,11 @@ public final class EventsHandler implements Handler {
     }
     Source<ByteString, NotUsed> all =
         span.isPast(now)
-            ? sorted(lines, visible.ofSwarm(pastEvents(span, filter)))
+            ? sorted(lines, visible.filterSwarmEvents(pastEvents(span, filter)))
             : lines.merge(
-                visible.ofSwarm(liveEvents(span, filter, now, catchUp)).map(SwarmEvent::line),
+                visible
+                    .filterSwarmEvents(liveEvents(span, filter, now, catchUp))
+                    .map(SwarmEvent::jsonLine),
                 false);
     return CompletableFuture.completedFuture(respond(format, all));
   }
@@ -129,35 +131,35 @@ public final class EventsHandler implements Handler {
     if (!filter.admitsOnlySwarm()) {
       return CompletableFuture.failedStage(failure);
     }
-    EventSpan span = EventSpan.of(request.query());
+    EventTimeRange span = EventTimeRange.of(request.query());
     Instant now = clock.instant();
     if (span.isPast(now) && catchUp.failure() != null) {
       return CompletableFuture.failedStage(catchUp.failure());
     }
     Source<SwarmEvent, NotUsed> events =
         new VisibleEvents(swarm.visibility(request))
-            .ofSwarm(
+            .filterSwarmEvents(
                 span.isPast(now)
                     ? pastEvents(span, filter)
                     : liveEvents(span, filter, now, catchUp));
     return CompletableFuture.completedFuture(
-        respond(format(request), events.map(SwarmEvent::line)));
+        respond(format(request), events.map(SwarmEvent::jsonLine)));
   }
 
-  private Source<SwarmEvent, NotUsed> pastEvents(EventSpan span, SwarmEventFilter filter) {
+  private Source<SwarmEvent, NotUsed> pastEvents(EventTimeRange span, SwarmEventFilter filter) {
     return swarm
         .pastEvents(span.since().orElse(Instant.EPOCH), span.until().orElseThrow())
         .filter(filter::includes);
   }
 
   private Source<SwarmEvent, NotUsed> liveEvents(
-      EventSpan span, SwarmEventFilter filter, Instant now, CatchUp catchUp) {
+      EventTimeRange span, SwarmEventFilter filter, Instant now, CatchUp catchUp) {
     Optional<Instant> since =
         span.since()
             .or(() -> span.until().isPresent() ? Optional.of(Instant.EPOCH) : Optional.empty());
     Source<SwarmEvent, NotUsed> events =
         (catchUp.failure() == null
-                ? swarm.following(since)
+                ? swarm.follow(since)
                 : followWhenCaughtUp(since, catchUp.requestedAt()))
             .filter(filter::includes);
     if (span.until().isEmpty()) {
@@ -187,7 +189,7 @@ public final class EventsHandler implements Handler {
         .mapAsync(1, from -> swarm.catchUp().handle((caughtUp, failure) -> failure == null))
         .filter(caughtUp -> caughtUp)
         .take(1)
-        .flatMapConcat(caughtUp -> swarm.following(since.or(() -> Optional.of(requestedAt))));
+        .flatMapConcat(caughtUp -> swarm.follow(since.or(() -> Optional.of(requestedAt))));
   }
 
   private static Source<ByteString, NotUsed> sorted(
@@ -195,7 +197,7 @@ public final class EventsHandler implements Handler {
     return engineLines
         .map(bytes -> new TimedLine(bytes, timeNano(bytes)))
         .mergeSorted(
-            swarmEvents.map(event -> new TimedLine(event.line(), event.timeNano())),
+            swarmEvents.map(event -> new TimedLine(event.jsonLine(), event.timeNano())),
             Comparator.comparingLong(TimedLine::timeNano))
         .map(TimedLine::bytes);
   }

@@ -1,9 +1,9 @@
 package io.skep.api.event;
 
-import io.skep.api.event.SwarmFollower.Change;
+import io.skep.api.event.SwarmFollower.QueuedEvent;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiRequest;
 import io.skep.audit.history.EventVisibility;
@@ -38,13 +38,13 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   @Override
   public CompletionStage<Void> catchUp() {
-    return Gate.upToDate(lifecycle);
+    return ManagerGate.upToDate(lifecycle);
   }
 
   @Override
   public EventVisibility visibility(ApiRequest request) {
     return lifecycle
-        .manager()
+        .activeSwarm()
         .map(swarm -> ClientVisibility.of(request, swarm))
         .orElseGet(() -> SwarmEvents.super.visibility(request));
   }
@@ -52,7 +52,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   @Override
   public Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until) {
     return lifecycle
-        .manager()
+        .activeSwarm()
         .map(swarm -> history(swarm, since, Long.MAX_VALUE))
         .orElseGet(Source::empty)
         .filter(event -> !event.time().isAfter(until));
@@ -60,7 +60,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   /** The stream includes events of swarms that the daemon joins later. */
   @Override
-  public Source<SwarmEvent, NotUsed> following(Optional<Instant> since) {
+  public Source<SwarmEvent, NotUsed> follow(Optional<Instant> since) {
     return Source.fromMaterializer((materializer, attributes) -> live(since))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
@@ -72,7 +72,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   private Source<SwarmEvent, NotUsed> live(Optional<Instant> since) {
     CompletableFuture<Optional<SwarmFollower.Start>> started = new CompletableFuture<>();
     Source<SwarmEvent, NotUsed> newEvents =
-        Source.<Change>queue(QUEUE_CAPACITY)
+        Source.<QueuedEvent>queue(QUEUE_CAPACITY)
             .watchTermination((queue, done) -> follow(queue, done, started))
             .mapConcat(change -> change.event().stream().toList());
     return since
@@ -85,7 +85,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   }
 
   private NotUsed follow(
-      BoundedSourceQueue<Change> queue,
+      BoundedSourceQueue<QueuedEvent> queue,
       CompletionStage<Done> done,
       CompletableFuture<Optional<SwarmFollower.Start>> started) {
     SwarmFollower follower = new SwarmFollower(lifecycle, queue);
@@ -102,8 +102,9 @@ public final class LoggedSwarmEvents implements SwarmEvents {
   }
 
   /** Filters in the stream, not the iterator, so that it can be cancelled between events. */
-  private static Source<SwarmEvent, NotUsed> history(ActiveSwarm swarm, Instant since, long last) {
-    return Source.fromIterator(() -> events(swarm, since, last))
+  private static Source<SwarmEvent, NotUsed> history(
+      ActiveSwarm swarm, Instant since, long lastIndex) {
+    return Source.fromIterator(() -> events(swarm, since, lastIndex))
         .mapConcat(event -> event.stream().toList())
         .filter(event -> !event.time().isBefore(since))
         .withAttributes(ActorAttributes.dispatcher("pekko.actor.default-blocking-io-dispatcher"));
@@ -111,16 +112,18 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   /** Derives API events from logged ones, starting at a snapshot of the swarm's state. */
   private static Iterator<Optional<SwarmEvent>> events(
-      ActiveSwarm swarm, Instant since, long last) {
+      ActiveSwarm swarm, Instant since, long lastIndex) {
     SwarmView start =
         swarm
             .view()
             .snapshotBefore(
-                last, since.isAfter(Instant.EPOCH) ? since.minusNanos(1) : Instant.EPOCH);
-    return readLog(swarm, start.index(), last).map(new EventDerivation(start)::next).iterator();
+                lastIndex, since.isAfter(Instant.EPOCH) ? since.minusNanos(1) : Instant.EPOCH);
+    return readLog(swarm, start.index(), lastIndex)
+        .map(new ApiEventConverter(start)::next)
+        .iterator();
   }
 
-  static Stream<LoggedEvent> readLog(ActiveSwarm swarm, long after, long last) {
-    return swarm.history().from(after).takeWhile(event -> event.index() <= last);
+  static Stream<LoggedEvent> readLog(ActiveSwarm swarm, long afterIndex, long lastIndex) {
+    return swarm.history().streamAfter(afterIndex).takeWhile(event -> event.index() <= lastIndex);
   }
 }

@@ -33,7 +33,7 @@ public record SwarmEvent(
     attributes = Map.copyOf(attributes);
   }
 
-  SwarmEvent withoutChanges() {
+  SwarmEvent withNameOnly() {
     return new SwarmEvent(
         type, action, id, Map.of("name", attributes.getOrDefault("name", "")), time, source);
   }
@@ -42,7 +42,7 @@ public record SwarmEvent(
     return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
   }
 
-  ByteString line() {
+  ByteString jsonLine() {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
     event.put("Type", type).put("Action", action);
     ObjectNode actor = event.putObject("Actor").put("ID", id);

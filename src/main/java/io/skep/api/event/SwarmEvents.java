@@ -16,7 +16,7 @@ import org.apache.pekko.stream.javadsl.Source;
 public interface SwarmEvents {
 
   /**
-   * Completes once this node has all changes from before this call, so that {@link #following} does
+   * Completes once this node has all changes from before this call, so that {@link #follow} does
    * not show them as new. Fails with {@link io.skep.api.http.ApiException} if there is no leader
    * for some time.
    */
@@ -28,7 +28,7 @@ public interface SwarmEvents {
   Source<SwarmEvent, NotUsed> pastEvents(Instant since, Instant until);
 
   /** Returns an endless stream of events, in order, each once: from {@code since}, or from now. */
-  Source<SwarmEvent, NotUsed> following(Optional<Instant> since);
+  Source<SwarmEvent, NotUsed> follow(Optional<Instant> since);
 
   /** Returns the filter for the events that the request's client may see. */
   default EventVisibility visibility(ApiRequest request) {

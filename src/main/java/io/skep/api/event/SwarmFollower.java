@@ -22,63 +22,63 @@ import org.jspecify.annotations.Nullable;
  */
 final class SwarmFollower {
   private final SwarmLifecycle lifecycle;
-  private final BoundedSourceQueue<Change> queue;
+  private final BoundedSourceQueue<QueuedEvent> queue;
   private final Consumer<ActiveSwarm> swarmListener = this::switchTo;
-  private @Nullable Followed followed;
+  private @Nullable Subscription subscription;
   private boolean stopped;
 
-  SwarmFollower(SwarmLifecycle lifecycle, BoundedSourceQueue<Change> queue) {
+  SwarmFollower(SwarmLifecycle lifecycle, BoundedSourceQueue<QueuedEvent> queue) {
     this.lifecycle = lifecycle;
     this.queue = queue;
   }
 
   /** A logged event, which is converted to an API event only when it is dequeued. */
-  record Change(EventDerivation derivation, LoggedEvent logged) {
+  record QueuedEvent(ApiEventConverter converter, LoggedEvent logged) {
     Optional<SwarmEvent> event() {
-      return derivation.next(logged);
+      return converter.next(logged);
     }
   }
 
   /** The swarm at the start; events after this index go into the queue. */
   record Start(ActiveSwarm swarm, long index) {}
 
-  private record Followed(LiveView view, ViewListener listener) {}
+  private record Subscription(LiveView view, ViewListener listener) {}
 
   /** Starts to follow the current swarm; empty if there is none. */
   synchronized Optional<Start> start() {
     lifecycle.addListener(swarmListener);
     return lifecycle
-        .manager()
-        .map(swarm -> new Start(swarm, follow(swarm, EventDerivation::new).index()));
+        .activeSwarm()
+        .map(swarm -> new Start(swarm, follow(swarm, ApiEventConverter::new).index()));
   }
 
   /** Switches swarms. Queues the new, short log under the lock, so that newer events follow it. */
   private synchronized void switchTo(ActiveSwarm swarm) {
-    if (stopped || (followed != null && followed.view().equals(swarm.view()))) {
+    if (stopped || (subscription != null && subscription.view().equals(swarm.view()))) {
       return;
     }
     unfollow();
-    EventDerivation derivation = new EventDerivation(SwarmView.empty());
-    SwarmView start = follow(swarm, ignored -> derivation);
-    LoggedSwarmEvents.readLog(swarm, 0, start.index()).forEach(event -> offer(derivation, event));
+    ApiEventConverter converter = new ApiEventConverter(SwarmView.empty());
+    SwarmView start = follow(swarm, ignored -> converter);
+    LoggedSwarmEvents.readLog(swarm, 0, start.index()).forEach(event -> offer(converter, event));
   }
 
-  private SwarmView follow(ActiveSwarm swarm, Function<SwarmView, EventDerivation> derivations) {
+  private SwarmView follow(ActiveSwarm swarm, Function<SwarmView, ApiEventConverter> newConverter) {
     QueueingListener listener = new QueueingListener();
     SwarmView start = swarm.view().addListener(listener);
-    listener.derivation = derivations.apply(start);
-    followed = new Followed(swarm.view(), listener);
+    listener.converter = newConverter.apply(start);
+    subscription = new Subscription(swarm.view(), listener);
     return start;
   }
 
   /** Queues new events. Takes the follower's lock, so that the converter is set beforehand. */
   private final class QueueingListener implements ViewListener {
-    private @Nullable EventDerivation derivation;
+    private @Nullable ApiEventConverter converter;
 
     @Override
     public void changed(SwarmView view, List<LoggedEvent> events) {
       synchronized (SwarmFollower.this) {
-        EventDerivation current = derivation;
+        ApiEventConverter current = converter;
         if (current != null && !stopped) {
           events.forEach(event -> offer(current, event));
         }
@@ -86,8 +86,9 @@ final class SwarmFollower {
     }
   }
 
-  private void offer(EventDerivation derivation, LoggedEvent event) {
-    if (Objects.equals(queue.offer(new Change(derivation, event)), QueueOfferResult.dropped())) {
+  private void offer(ApiEventConverter converter, LoggedEvent event) {
+    if (Objects.equals(
+        queue.offer(new QueuedEvent(converter, event)), QueueOfferResult.dropped())) {
       queue.fail(
           new IllegalStateException(
               "the client is more than " + LoggedSwarmEvents.QUEUE_CAPACITY + " events behind"));
@@ -101,9 +102,9 @@ final class SwarmFollower {
   }
 
   private void unfollow() {
-    if (followed != null) {
-      followed.view().removeListener(followed.listener());
-      followed = null;
+    if (subscription != null) {
+      subscription.view().removeListener(subscription.listener());
+      subscription = null;
     }
   }
 }

@@ -19,8 +19,8 @@ record VisibleEvents(EventVisibility visibility) {
   private static final String SERVICE_ID_LABEL = "com.docker.swarm.service.id";
   private static final String BLOCKING_DISPATCHER = "pekko.actor.default-blocking-io-dispatcher";
 
-  Source<SwarmEvent, NotUsed> ofSwarm(Source<SwarmEvent, NotUsed> all) {
-    return visibility.sight().isUnrestricted()
+  Source<SwarmEvent, NotUsed> filterSwarmEvents(Source<SwarmEvent, NotUsed> all) {
+    return visibility.permissions().isUnrestricted()
         ? all
         : all.via(
             Flow.<SwarmEvent>create()
@@ -29,21 +29,21 @@ record VisibleEvents(EventVisibility visibility) {
                     event ->
                         event.source() != null && visibility.canSeeBeforeAndAfter(event.source())
                             ? event
-                            : event.withoutChanges())
+                            : event.withNameOnly())
                 .withAttributes(ActorAttributes.dispatcher(BLOCKING_DISPATCHER)));
   }
 
   /** Filters the Docker Engine's events, each a line of JSON. */
-  Source<ByteString, NotUsed> ofEngine(Source<ByteString, NotUsed> all) {
-    return visibility.sight().isUnrestricted()
+  Source<ByteString, NotUsed> filterEngineEvents(Source<ByteString, NotUsed> all) {
+    return visibility.permissions().isUnrestricted()
         ? all
         : all.via(
             Flow.<ByteString>create()
-                .filter(this::sees)
+                .filter(this::canSee)
                 .withAttributes(ActorAttributes.dispatcher(BLOCKING_DISPATCHER)));
   }
 
-  private boolean sees(ByteString line) {
+  private boolean canSee(ByteString line) {
     JsonNode event;
     try {
       event = Json.tree(line);
@@ -54,18 +54,18 @@ record VisibleEvents(EventVisibility visibility) {
     return switch (event.path("Type").asText()) {
       case "container" ->
           service.isEmpty()
-              ? seesAll(Kind.CONTAINER)
+              ? canSeeAll(Kind.CONTAINER)
               : visibility.canSeeService(
                   service, Instant.EPOCH.plusNanos(event.path("timeNano").asLong()));
-      case "image" -> seesAll(Kind.IMAGE);
-      case "volume" -> seesAll(Kind.VOLUME);
-      case "network" -> seesAll(Kind.NETWORK) && seesAll(Kind.CONTAINER);
+      case "image" -> canSeeAll(Kind.IMAGE);
+      case "volume" -> canSeeAll(Kind.VOLUME);
+      case "network" -> canSeeAll(Kind.NETWORK) && canSeeAll(Kind.CONTAINER);
       default -> false;
     };
   }
 
   /** Whether the client may see events of this kind about objects with unknown (null) labels. */
-  private boolean seesAll(Kind kind) {
-    return visibility.sight().canSee(Topic.of(kind, null));
+  private boolean canSeeAll(Kind kind) {
+    return visibility.permissions().canSee(Topic.of(kind, null));
   }
 }

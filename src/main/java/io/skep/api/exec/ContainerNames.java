@@ -1,6 +1,6 @@
 package io.skep.api.exec;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.service.Service;
@@ -119,7 +119,7 @@ public final class ContainerNames {
 
   private Optional<String> successorOf(HostContainer old) {
     return view()
-        .map(view -> new ComposeStacks(view).successorOf(old))
+        .map(view -> new ComposeStacks(view).replacingService(old))
         .orElseGet(
             () ->
                 old.isFromComposeUp() && isWorker()
@@ -140,7 +140,7 @@ public final class ContainerNames {
    * Returns the ID of a stack's network while the engine still has the replaced Compose project's
    * bridge of that name. By name, the engine would attach containers to that unused bridge.
    */
-  Optional<String> replacementNetwork(String name) {
+  Optional<String> shadowedStackNetwork(String name) {
     return view().stream()
         .flatMap(view -> view.shared().networks().entrySet().stream())
         .filter(each -> each.getValue().value().name().equals(name))
@@ -160,10 +160,10 @@ public final class ContainerNames {
   }
 
   private Optional<SwarmView> view() {
-    return engines.lifecycle().manager().map(swarm -> swarm.view().current());
+    return engines.lifecycle().activeSwarm().map(swarm -> swarm.view().current());
   }
 
   private boolean isWorker() {
-    return new Gate(engines.lifecycle()).isWorker();
+    return new ManagerGate(engines.lifecycle()).isWorker();
   }
 }

@@ -57,7 +57,7 @@ public record ContainerReferences(ContainerNames names) {
           rewriteConnect(request);
           if (path.getLast().equals("connect")) {
             names
-                .replacementNetwork(path.get(1))
+                .shadowedStackNetwork(path.get(1))
                 .ifPresent(id -> request.replacePathSegment(1, id));
           }
         }
@@ -113,12 +113,12 @@ public record ContainerReferences(ContainerNames names) {
     }
     JsonNode original = body.deepCopy();
     names
-        .replacementNetwork(config.path("NetworkMode").asText())
+        .shadowedStackNetwork(config.path("NetworkMode").asText())
         .ifPresent(id -> config.put("NetworkMode", id));
     if (body.at("/NetworkingConfig/EndpointsConfig") instanceof ObjectNode endpoints) {
       for (String name :
           endpoints.propertyStream().map(Map.Entry::getKey).limit(MAX_NAMES).toList()) {
-        names.replacementNetwork(name).ifPresent(id -> endpoints.set(id, endpoints.remove(name)));
+        names.shadowedStackNetwork(name).ifPresent(id -> endpoints.set(id, endpoints.remove(name)));
       }
     }
     for (String field : NAMESPACE_FIELDS) {

@@ -3,9 +3,9 @@ package io.skep.api.exec;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.Filters;
 import io.skep.api.http.Json;
-import io.skep.api.http.PassThrough;
 import io.skep.api.proxy.EngineClient;
 import io.skep.model.UrlText;
 import io.skep.model.socket.HostContainer;
@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  * Reads containers from this host's Docker Engine. Methods block. If it does not respond, results
  * are empty, and the API client's own request then gets the error.
  */
-public record LocalContainers(PassThrough engine) {
+public record LocalContainers(EngineUpstream engine) {
   public Optional<HostContainer> find(String nameOrId) {
     JsonNode found = read("/containers/" + UrlText.encode(nameOrId) + "/json");
     return found.has("Id")
@@ -83,7 +83,7 @@ public record LocalContainers(PassThrough engine) {
 
   private JsonNode read(String path) {
     try {
-      EngineClient.Answer answer =
+      EngineClient.Response answer =
           EngineClient.call(engine, "GET", path, ByteString.emptyByteString());
       return answer.head().status() == 200 ? Json.tree(answer.body()) : MissingNode.getInstance();
     } catch (ApiException | IOException noEngine) {

@@ -3,7 +3,7 @@ package io.skep.api.exec;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
-import io.skep.api.http.PassThrough;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.RequestHead;
@@ -14,18 +14,18 @@ import java.util.function.Supplier;
 
 /** Reaches the Docker Engine of any node. Opening a tunnel may throw {@link ApiException}. */
 public record NodeEngines(
-    SwarmLifecycle lifecycle, PassThrough local, Function<NodeId, Duplex> tunnels) {
+    SwarmLifecycle lifecycle, EngineUpstream local, Function<NodeId, Duplex> tunnels) {
   public boolean isLocal(NodeId node) {
-    return lifecycle.node().filter(node::equals).isPresent();
+    return lifecycle.localNodeId().filter(node::equals).isPresent();
   }
 
   /** Returns the engine of a node, without connecting to it. */
-  public PassThrough of(NodeId node) {
+  public EngineUpstream of(NodeId node) {
     return isLocal(node) ? local : new Remote(() -> tunnels.apply(node));
   }
 
   /** Passes requests on unchanged, because the remote Skep daemon adapts them to its engine. */
-  private record Remote(Supplier<Duplex> tunnel) implements PassThrough {
+  private record Remote(Supplier<Duplex> tunnel) implements EngineUpstream {
     @Override
     public Duplex open() {
       return tunnel.get();

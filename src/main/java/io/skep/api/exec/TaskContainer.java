@@ -4,7 +4,7 @@ import io.skep.api.http.ApiException;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
@@ -147,7 +147,9 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
 
   private boolean isInSlot(SwarmView view, String slotText) {
     String slot =
-        OneOff.isOneOff(task.serviceId()) ? slotText.substring(ONE_OFF_INFIX.length()) : slotText;
+        OneOffNames.isOneOff(task.serviceId())
+            ? slotText.substring(ONE_OFF_INFIX.length())
+            : slotText;
     return task.slot() > 0
         ? slot.equals(Long.toString(task.slot()))
         : slot.equals(node.value())

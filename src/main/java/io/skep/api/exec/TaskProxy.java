@@ -6,7 +6,7 @@ import io.skep.api.http.IncomingRequest;
 import io.skep.api.http.Json;
 import io.skep.api.json.DockerMapper;
 import io.skep.api.proxy.EngineClient;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public final class TaskProxy {
           () ->
               engines
                   .lifecycle()
-                  .manager()
+                  .activeSwarm()
                   .flatMap(swarm -> swarm.view().current().node(container.node()))
                   .filter(node -> !node.value().isDown())
                   .isPresent();
@@ -70,7 +70,7 @@ public final class TaskProxy {
         throw new ApiException(
             404, "No such container: " + container.name() + ": its service has been removed");
       }
-      request.continueWhile(isUp);
+      request.abortUnless(isUp);
       if (!path.getFirst().equals("skep")) {
         request.sendTo(engines.of(container.node()));
       }
@@ -79,17 +79,17 @@ public final class TaskProxy {
 
   private boolean isServiceRemoved(TaskContainer container) {
     ServiceId service = container.task().serviceId();
-    return !OneOff.isOneOff(service)
+    return !OneOffNames.isOneOff(service)
         && engines
             .lifecycle()
-            .manager()
+            .activeSwarm()
             .flatMap(swarm -> swarm.view().current().service(service))
             .isEmpty();
   }
 
   private ApiResponse createExec(IncomingRequest request, TaskContainer container)
       throws IOException {
-    EngineClient.Answer response =
+    EngineClient.Response response =
         EngineClient.call(
             engines.of(container.node()),
             "POST",
@@ -104,7 +104,7 @@ public final class TaskProxy {
         response.head().status(),
         Optional.of("application/json"),
         List.of(),
-        new ApiResponse.Whole(response.body()));
+        new ApiResponse.InMemory(response.body()));
   }
 
   public NodeEngines engines() {

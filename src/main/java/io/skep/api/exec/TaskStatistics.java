@@ -23,7 +23,7 @@ public record TaskStatistics(NodeEngines engines, LiveView view) implements Load
             .map(entry -> ObjectLookup.hostname(entry.value()))
             .orElse(container.node().value());
     try {
-      EngineClient.Answer response =
+      EngineClient.Response response =
           EngineClient.call(
               engines.of(container.node()),
               "GET",

@@ -3,7 +3,7 @@ package io.skep.api.exec;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
-import io.skep.api.http.PassThrough;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.Router;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
@@ -57,7 +57,7 @@ public final class TerminalRoutes {
             request -> CompletableFuture.supplyAsync(() -> sendInput(request), blockingExecutor));
   }
 
-  private PassThrough engine(ApiRequest request) {
+  private EngineUpstream engine(ApiRequest request) {
     String id = request.variable("id");
     return tasks
         .engines()
@@ -70,7 +70,7 @@ public final class TerminalRoutes {
 
   private ApiResponse start(ApiRequest request) {
     String id = request.variable("id");
-    PassThrough engine = engine(request);
+    EngineUpstream engine = engine(request);
     try {
       Duplex terminal = engine.open();
       MessageInput output = upgrade(terminal, id);
@@ -82,7 +82,7 @@ public final class TerminalRoutes {
                   output,
                   input ->
                       CompletableFuture.supplyAsync(
-                          () -> next(input).map(bytes -> Pair.create(input, bytes)),
+                          () -> readChunk(input).map(bytes -> Pair.create(input, bytes)),
                           blockingExecutor))
               .watchTermination(
                   (_, done) ->
@@ -117,7 +117,7 @@ public final class TerminalRoutes {
     }
   }
 
-  private static Optional<ByteString> next(MessageInput output) {
+  private static Optional<ByteString> readChunk(MessageInput output) {
     try {
       return output.readSome().map(ByteString::fromByteBuffer);
     } catch (IOException e) {
@@ -138,7 +138,7 @@ public final class TerminalRoutes {
   }
 
   private ApiResponse sendInput(ApiRequest request) {
-    PassThrough engine = engine(request);
+    EngineUpstream engine = engine(request);
     Duplex terminal = openTerminals.get(request.variable("id"));
     if (terminal == null) {
       throw new ApiException(409, "the terminal is not open");

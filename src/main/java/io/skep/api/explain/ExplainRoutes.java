@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryErrors;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
  * evaluation of one node, and the "horizon" is where the complete history begins.
  */
 public final class ExplainRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor diskExecutor;
 
-  public ExplainRoutes(Gate gate, Executor diskExecutor) {
+  public ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
     this.gate = gate;
     this.diskExecutor = diskExecutor;
   }
@@ -56,7 +56,7 @@ public final class ExplainRoutes {
   }
 
   private CompletionStage<ApiResponse> explain(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String nameOrId = request.variable("id");
     return CompletableFuture.supplyAsync(
         () -> ApiResponse.json(200, explain(swarm, nameOrId, request)), diskExecutor);
@@ -67,7 +67,7 @@ public final class ExplainRoutes {
     String id =
         new DisplayNames(current)
             .newestTaskIn(nameOrId)
-            .or(() -> TraceEndResolver.newest(current, nameOrId))
+            .or(() -> TraceEndResolver.newestTask(current, nameOrId))
             .map(TaskId::value)
             .orElse(nameOrId);
     SwarmHistory history = swarm.history().cancellableBy(request);
@@ -85,11 +85,13 @@ public final class ExplainRoutes {
                             .orElse(id)));
     SwarmView view = current;
     if (named.isRemoved()) {
-      LostHistory.requireRetained(current, named.lastIndex() - 1);
+      HistoryErrors.requireRetained(current, named.lastIndex() - 1);
       view =
           swarm
               .view()
-              .at(named.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE));
+              .at(
+                  named.lastIndex() - 1,
+                  after -> history.eventsAfter(after, SwarmHistory.PAGE_SIZE));
     }
     long horizon = current.horizon().index();
     DisplayNames displayNames = new DisplayNames(view);
@@ -131,13 +133,15 @@ public final class ExplainRoutes {
       ActiveSwarm swarm, SwarmHistory history, NamedObject service) {
     SwarmView view = swarm.view().current();
     if (service.isRemoved()) {
-      LostHistory.requireRetained(view, service.lastIndex() - 1);
+      HistoryErrors.requireRetained(view, service.lastIndex() - 1);
       view =
           swarm
               .view()
-              .at(service.lastIndex() - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE));
+              .at(
+                  service.lastIndex() - 1,
+                  after -> history.eventsAfter(after, SwarmHistory.PAGE_SIZE));
     }
-    return TraceEndResolver.newest(view, service.name()).map(TaskId::value);
+    return TraceEndResolver.newestTask(view, service.name()).map(TaskId::value);
   }
 
   private static void addSchedule(ObjectNode json, Service service, Instant now) {
@@ -156,7 +160,7 @@ public final class ExplainRoutes {
 
   private static List<Verdict> verdicts(
       ActiveSwarm swarm, LoggedEvent assigned, ApiRequest request) {
-    LostHistory.requireRetained(swarm.view().current(), lastSeenIndex(assigned));
+    HistoryErrors.requireRetained(swarm.view().current(), lastSeenIndex(assigned));
     return PlacementReplay.verdicts(assigned, new JournalStates(swarm, request))
         .orElseThrow(
             () -> new ApiException(404, "the journal no longer holds what led to this placement"));
@@ -179,7 +183,7 @@ public final class ExplainRoutes {
 
     @Override
     public Iterator<LoggedEvent> after(long index) {
-      return swarm.history().cancellableBy(request).from(index).iterator();
+      return swarm.history().cancellableBy(request).streamAfter(index).iterator();
     }
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 public final class NetworkCheckRoutes {
   private static final String PREFIX = "/skep/v1/networks/";
 
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public NetworkCheckRoutes(Gate gate) {
+  public NetworkCheckRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -37,11 +37,11 @@ public final class NetworkCheckRoutes {
     routes.get(PREFIX + "check", gate.onLeader(this::check));
     routes.get(PREFIX + "trace", gate.onLeader(this::trace));
     routes.get(
-        PREFIX + "{id}/explain", gate.consistentRead(gate.ofView(NetworkCheckRoutes::explain)));
+        PREFIX + "{id}/explain", gate.consistentRead(gate.withView(NetworkCheckRoutes::explain)));
   }
 
   private CompletionStage<ApiResponse> check(ApiRequest request) {
-    return gate.manager()
+    return gate.activeSwarm()
         .networkCheck()
         .checkAll()
         .thenApply(result -> ApiResponse.json(200, json(result)));
@@ -53,7 +53,7 @@ public final class NetworkCheckRoutes {
     addFaults(report.faults(), json.putArray("faults"));
     addFaults(report.unchecked(), json.putArray("unchecked"));
     // Networks that still have their gateway on a host, as Skep 0.2.0 created them.
-    addFaults(report.oldLayout(), json.putArray("oldLayout"));
+    addFaults(report.hostGateways(), json.putArray("oldLayout"));
     return json;
   }
 
@@ -68,13 +68,13 @@ public final class NetworkCheckRoutes {
   }
 
   private CompletionStage<ApiResponse> trace(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     TraceEndResolver ends = new TraceEndResolver(swarm.view().current());
     return swarm
         .networkCheck()
         .trace(
-            ends.from(requiredParameter(request, "from")),
-            ends.to(requiredParameter(request, "to")))
+            ends.source(requiredParameter(request, "from")),
+            ends.destination(requiredParameter(request, "to")))
         .thenApply(steps -> ApiResponse.json(200, json(steps)));
   }
 
@@ -102,8 +102,8 @@ public final class NetworkCheckRoutes {
 
   private static CompletionStage<ApiResponse> explain(
       ApiRequest request, Supplier<SwarmView> view) {
-    NetworkUseJson reasons = new NetworkUseJson(view.get());
+    NetworkUseJson uses = new NetworkUseJson(view.get());
     return CompletableFuture.completedFuture(
-        ApiResponse.json(200, reasons.ofNetwork(request.variable("id"))));
+        ApiResponse.json(200, uses.ofNetwork(request.variable("id"))));
   }
 }

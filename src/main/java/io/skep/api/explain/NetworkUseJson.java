@@ -16,10 +16,10 @@ record NetworkUseJson(SwarmView view) {
   /** The networks of a task, each with its address there, or the reason why it has none. */
   ArrayNode ofTask(Task task) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
-    for (NetworkUse.Membership place : new NetworkUse(view).memberships(task)) {
-      ObjectNode json = all.addObject().put("network", place.network());
-      Optional.ofNullable(place.address()).ifPresent(address -> json.put("address", address));
-      Optional.ofNullable(place.reason()).ifPresent(reason -> json.put("reason", reason));
+    for (NetworkUse.Membership membership : new NetworkUse(view).memberships(task)) {
+      ObjectNode json = all.addObject().put("network", membership.network());
+      Optional.ofNullable(membership.address()).ifPresent(address -> json.put("address", address));
+      Optional.ofNullable(membership.reason()).ifPresent(reason -> json.put("reason", reason));
     }
     return all;
   }

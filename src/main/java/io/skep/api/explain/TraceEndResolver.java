@@ -24,9 +24,9 @@ record TraceEndResolver(SwarmView view) {
   private static final int MIN_ID_PREFIX_LENGTH = 4;
 
   /** A service resolves to its newest task, preferring running tasks. */
-  TraceEnd from(String name) {
+  TraceEnd source(String name) {
     if (name.equals("outside")) {
-      return new TraceEnd.Outside();
+      return new TraceEnd.ExternalClient();
     }
     TraceEnd end = find(name);
     return end instanceof TraceEnd.OfService(ServiceId id)
@@ -36,7 +36,7 @@ record TraceEndResolver(SwarmView view) {
   }
 
   /** Resolves the destination: a port such as {@code :80/tcp}, a task, service or container. */
-  TraceEnd to(String name) {
+  TraceEnd destination(String name) {
     Matcher port = PORT.matcher(name);
     return port.matches()
         ? new TraceEnd.OfPort(
@@ -44,7 +44,7 @@ record TraceEndResolver(SwarmView view) {
         : find(name);
   }
 
-  static Optional<TaskId> newest(SwarmView view, String service) {
+  static Optional<TaskId> newestTask(SwarmView view, String service) {
     return view.tasks().entrySet().stream()
         .filter(entry -> entry.getValue().value().serviceName().equals(service))
         .max(Comparator.comparing(entry -> entry.getValue().value().createdAt()))
@@ -78,7 +78,7 @@ record TraceEndResolver(SwarmView view) {
   private Optional<TraceEnd> container(String name) {
     boolean mayBeId = name.length() >= MIN_ID_PREFIX_LENGTH;
     Optional<TraceEnd> standalone =
-        NetworkFeed.all(view).tasks().stream()
+        NetworkFeed.fullState(view).tasks().stream()
             .filter(each -> each.service().isEmpty())
             .filter(
                 each -> each.name().equals(name) || (mayBeId && each.container().startsWith(name)))

@@ -61,7 +61,7 @@ public final class AbandonedRequests {
             PATH + "{id}",
             Access.MANAGER,
             request -> {
-              request.discard();
+              request.discardBody();
               add(request.identity().node(), request.parameter("id"));
               return CompletableFuture.completedFuture(ControlJson.ok(true));
             });

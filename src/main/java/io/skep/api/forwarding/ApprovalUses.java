@@ -38,15 +38,15 @@ import java.util.function.Supplier;
  * those events in the log before it admits another request with the same approval.
  */
 final class ApprovalUses {
-  private final LiveView view;
+  private final LiveView liveView;
   private final Commands commands;
   private final SwarmHistory history;
 
   /** The last queued request for each approval id. Requests for one approval run one at a time. */
   private final Map<String, CompletableFuture<ApiResponse>> queueTails = new ConcurrentHashMap<>();
 
-  ApprovalUses(LiveView view, Commands commands, SwarmHistory history) {
-    this.view = view;
+  ApprovalUses(LiveView liveView, Commands commands, SwarmHistory history) {
+    this.liveView = liveView;
     this.commands = commands;
     this.history = history;
   }
@@ -105,7 +105,7 @@ final class ApprovalUses {
           "the approval %s is used up, withdrawn or expired; repeat the command to ask for another"
               .formatted(id));
     }
-    long startIndex = view.current().index();
+    long startIndex = liveView.current().index();
     try {
       return handler.handle(request).toCompletableFuture().join();
     } finally {
@@ -114,7 +114,8 @@ final class ApprovalUses {
   }
 
   private boolean isValid(String id) {
-    return view.current()
+    return liveView
+        .current()
         .policy()
         .approval(id, Instant.now())
         .filter(each -> each.state() == Approval.State.APPROVED)
@@ -134,7 +135,7 @@ final class ApprovalUses {
   private long approvalIndex(String id) {
     EntityEvents policy = history.eventsOf(EntityKind.ACCESS.persistenceId(Policy.ID));
     return policy
-        .backFrom(
+        .backwardsFrom(
             policy.lastSequenceNr(),
             1,
             event ->
@@ -148,7 +149,7 @@ final class ApprovalUses {
 
   private Optional<LoggedEvent> findApprovedChange(String id, long after) {
     return history
-        .from(after)
+        .streamAfter(after)
         .filter(event -> event.kind() != EntityKind.REFUSAL && event.kind() != EntityKind.REQUEST)
         // Skips a deployment's later events: they carry the approval that its start used up.
         .filter(event -> DeploymentCause.of(event.recorded().meta().cause()).isEmpty())
@@ -164,7 +165,7 @@ final class ApprovalUses {
   private void recordUse(String id, LoggedEvent change) {
     Meta meta = change.recorded().meta();
     commands
-        .access(
+        .changeAccess(
             new ApprovalUsed(id, meta.cause().requestId().orElse(""), meta.time()),
             new Meta(Instant.now(), meta.principal(), Cause.event(change.index())))
         .toCompletableFuture()

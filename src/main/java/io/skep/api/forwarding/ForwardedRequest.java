@@ -250,7 +250,7 @@ public final class ForwardedRequest {
     return withHeadersOf(
         leaderResponse,
         new ApiResponse(
-            status, contentType(leaderResponse), List.of(), new ApiResponse.Whole(body)));
+            status, contentType(leaderResponse), List.of(), new ApiResponse.InMemory(body)));
   }
 
   private static ApiResponse streamed(HttpResponse leaderResponse) {
@@ -260,8 +260,8 @@ public final class ForwardedRequest {
         leaderResponse.entity().getDataBytes());
   }
 
-  private static ApiResponse withHeadersOf(HttpResponse leaderResponse, ApiResponse plain) {
-    ApiResponse result = plain;
+  private static ApiResponse withHeadersOf(HttpResponse leaderResponse, ApiResponse response) {
+    ApiResponse result = response;
     for (HttpHeader header : leaderResponse.getHeaders()) {
       if (header.name().startsWith("X-") && !header.is(INDEX.toLowerCase(Locale.ROOT))) {
         result = result.with(header.name(), header.value());

@@ -39,7 +39,7 @@ final class LeaderForwarder {
   private final LeaderRoute.Journal journal;
   private final LongSupplier deadline;
   private final LeaderWaitBudget leaderWait;
-  private final HeldRequests held; // the requests that wait for a leader
+  private final HeldRequests waiting; // the requests that wait for a leader
   private final ApprovalUses approvals; // lets a second user's approval be used only once
 
   /**
@@ -71,27 +71,29 @@ final class LeaderForwarder {
     this.deadline = deadline;
     this.leaderWait = leaderWait;
     this.approvals = new ApprovalUses(view, commands, history);
-    this.held =
+    this.waiting =
         new HeldRequests(
             () ->
-                commands.hasLeader()
+                commands.acceptsCommands()
                     || leaderWait.isExhausted()
                     || journal.writeProblem().isPresent());
   }
 
   /** Executes a request on the leader; {@code localHandler} handles it if that is this manager. */
-  CompletionStage<ApiResponse> lead(ApiRequest request, Handler localHandler) {
+  CompletionStage<ApiResponse> execute(ApiRequest request, Handler localHandler) {
     Call call =
         new Call(
             request,
             approvals.guard(localHandler),
             // Six characters tell the managers apart, and keep the request id short enough to type.
-            "%.6s-%s".formatted(managers.self(), request.id()),
+            "%.6s-%s".formatted(managers.selfId(), request.id()),
             view.current().index(),
             deadline.getAsLong());
-    return held.isAnyWaiting() && !commands.hasLeader() && !ForwardedRequest.isForwarded(request)
+    return waiting.isAnyWaiting()
+            && !commands.acceptsCommands()
+            && !ForwardedRequest.isForwarded(request)
         ? retryLater(call, null)
-        : lead(call, null);
+        : execute(call, null);
   }
 
   /**
@@ -112,8 +114,8 @@ final class LeaderForwarder {
    */
   private record LostAttempt(String leader, String id, ApiException error) {}
 
-  private CompletionStage<ApiResponse> lead(Call call, @Nullable LostAttempt lost) {
-    if (commands.hasLeader() && (lost == null || !lost.leader().equals(managers.self()))) {
+  private CompletionStage<ApiResponse> execute(Call call, @Nullable LostAttempt lost) {
+    if (commands.acceptsCommands() && (lost == null || !lost.leader().equals(managers.selfId()))) {
       return executeLocally(call, lost);
     }
     if (ForwardedRequest.isForwarded(call.request())) {
@@ -121,19 +123,19 @@ final class LeaderForwarder {
     }
     return managers
         .leader()
-        .filter(id -> !id.equals(managers.self()) && (lost == null || !id.equals(lost.leader())))
+        .filter(id -> !id.equals(managers.selfId()) && (lost == null || !id.equals(lost.leader())))
         .flatMap(id -> addressOf.apply(id).map(at -> forward(call, id, at, lost)))
         .orElseGet(() -> retryLater(call, lost));
   }
 
   private CompletionStage<ApiResponse> forward(
-      Call call, String leader, InetSocketAddress addressOf, @Nullable LostAttempt lost) {
-    return send(call, leader, addressOf, lost)
+      Call call, String leader, InetSocketAddress address, @Nullable LostAttempt lost) {
+    return send(call, leader, address, lost)
         .thenCompose(
             outcome ->
                 switch (outcome) {
                   case ForwardedRequest.Answered it -> {
-                    held.onLeaderResponse();
+                    waiting.onLeaderResponse();
                     yield CompletableFuture.completedFuture(it.response());
                   }
                   case ForwardedRequest.NotExecuted it -> retryLater(call, lost);
@@ -150,11 +152,11 @@ final class LeaderForwarder {
     if (lost != null) {
       return recoverResponse(request.withId(lost.id()), call.startIndex(), call);
     }
-    long length = journal.length();
-    return perform(request, call)
+    long indexBefore = journal.lastIndex();
+    return handleAsLeader(request, call)
         .handle(
             (response, failure) ->
-                failure == null && journal.length() > length
+                failure == null && journal.lastIndex() > indexBefore
                     ? CompletableFuture.completedFuture(response)
                     : confirmLeadership(call, response, failure))
         .thenCompose(done -> done);
@@ -173,7 +175,7 @@ final class LeaderForwarder {
       return handleFailure(call, cause);
     }
     return journal
-        .lengthIfLeading()
+        .lastIndexIfLeader()
         .thenCompose(
             leaderIndex -> {
               if (leaderIndex.isPresent()) {
@@ -197,7 +199,7 @@ final class LeaderForwarder {
    * it.
    */
   private CompletionStage<ApiResponse> handleFailure(Call call, Throwable cause) {
-    boolean cannotCommit = !commands.hasLeader() || !journal.canWrite();
+    boolean cannotCommit = !commands.acceptsCommands() || !journal.canWrite();
     if (cannotCommit
         && journal.writeProblem().isEmpty()
         && managers.members().size() > 1
@@ -206,14 +208,14 @@ final class LeaderForwarder {
       return ForwardedRequest.isForwarded(call.request())
           ? CompletableFuture.failedFuture(
               new ApiException(ForwardedRequest.LEADERSHIP_LOST, error.message()))
-          : retryLater(call, new LostAttempt(managers.self(), call.request().id(), error));
+          : retryLater(call, new LostAttempt(managers.selfId(), call.request().id(), error));
     }
     return CompletableFuture.failedFuture(cause);
   }
 
-  private CompletionStage<ApiResponse> perform(ApiRequest request, Call call) {
+  private CompletionStage<ApiResponse> handleAsLeader(ApiRequest request, Call call) {
     if (!ForwardedRequest.isForwarded(request)) {
-      return attempt(call.localHandler(), request);
+      return invoke(call.localHandler(), request);
     }
     ApiRequest identified =
         request
@@ -225,7 +227,7 @@ final class LeaderForwarder {
         .headers()
         .value(ForwardedApi.AFTER_INDEX_HEADER)
         .map(startIndex -> recoverResponse(identified, Long.parseLong(startIndex), call))
-        .orElseGet(() -> attempt(call.localHandler(), identified));
+        .orElseGet(() -> invoke(call.localHandler(), identified));
   }
 
   private CompletionStage<ApiResponse> recoverResponse(
@@ -235,7 +237,7 @@ final class LeaderForwarder {
         ResponseRecovery.recoverOrExecute(history, request, startIndex, call.localHandler()));
   }
 
-  private static CompletionStage<ApiResponse> attempt(Handler handler, ApiRequest request) {
+  private static CompletionStage<ApiResponse> invoke(Handler handler, ApiRequest request) {
     try {
       return handler.handle(request);
     } catch (ApiException refusal) {
@@ -244,7 +246,7 @@ final class LeaderForwarder {
   }
 
   private CompletionStage<ForwardedRequest.Outcome> send(
-      Call call, String leader, InetSocketAddress addressOf, @Nullable LostAttempt lost) {
+      Call call, String leader, InetSocketAddress address, @Nullable LostAttempt lost) {
     Map<String, String> extraHeaders =
         lost == null
             ? Map.of(ForwardedApi.REQUEST_ID_HEADER, call.id())
@@ -254,16 +256,16 @@ final class LeaderForwarder {
                 ForwardedApi.AFTER_INDEX_HEADER,
                 Long.toString(call.startIndex()));
     CompletableFuture<ForwardedRequest.Outcome> outcome =
-        forwardedRequest.send(addressOf, call.request(), extraHeaders).toCompletableFuture().copy();
-    watch(outcome, leader, addressOf);
+        forwardedRequest.send(address, call.request(), extraHeaders).toCompletableFuture().copy();
+    watchLeader(outcome, leader, address);
     return outcome;
   }
 
   /** Stops waiting for a hung leader once another one is elected, or none has been for too long. */
-  private void watch(
+  private void watchLeader(
       CompletableFuture<ForwardedRequest.Outcome> outcome,
       String contactedLeader,
-      InetSocketAddress addressOf) {
+      InetSocketAddress address) {
     CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
             () -> {
@@ -274,12 +276,11 @@ final class LeaderForwarder {
                   .leader()
                   .filter(currentLeader -> !currentLeader.equals(contactedLeader))
                   .isPresent()) {
-                outcome.complete(
-                    ForwardedRequest.unanswered(addressOf, "another manager leads now"));
+                outcome.complete(ForwardedRequest.unanswered(address, "another manager leads now"));
               } else if (leaderWait.isExhausted()) {
-                outcome.complete(ForwardedRequest.unanswered(addressOf, "no manager leads now"));
+                outcome.complete(ForwardedRequest.unanswered(address, "no manager leads now"));
               } else {
-                watch(outcome, contactedLeader, addressOf);
+                watchLeader(outcome, contactedLeader, address);
               }
             });
   }
@@ -294,6 +295,6 @@ final class LeaderForwarder {
               ? new ApiException(UNAVAILABLE, writeProblem.orElse(LeaderRoute.NO_LEADER))
               : lost.error());
     }
-    return held.hold(call.deadline()).thenCompose(turn -> lead(call, lost));
+    return waiting.hold(call.deadline()).thenCompose(turn -> execute(call, lost));
   }
 }

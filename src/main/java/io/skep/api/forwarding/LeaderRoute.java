@@ -78,7 +78,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
         new ReadIndexQuery(this::leader, forwardedRequest::queryLastIndex);
     this.linearizableReads =
         new LinearizableReads(
-            journal::lengthIfLeading,
+            journal::lastIndexIfLeader,
             readIndexQuery,
             readIndexWait,
             this::forwardRead,
@@ -125,7 +125,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
    */
   private boolean isSoleManager() {
     List<Managers.Manager> members = managers.members();
-    return members.size() == 1 && members.getFirst().id().equals(managers.self());
+    return members.size() == 1 && members.getFirst().id().equals(managers.selfId());
   }
 
   /** When a new request stops waiting for a leader, as a {@link System#nanoTime()} value. */
@@ -141,10 +141,10 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     boolean canWrite();
 
     /** The index of the last event that this manager has. */
-    long length();
+    long lastIndex();
 
     /** See {@link SwarmJournal#lastIndexIfLeader()}. */
-    CompletionStage<OptionalLong> lengthIfLeading();
+    CompletionStage<OptionalLong> lastIndexIfLeader();
   }
 
   /** Applies the same time limits to reads as to writes. */
@@ -167,7 +167,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
 
   @Override
   public CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler) {
-    return openRequests.track(openWrites.track(forwarder.lead(request, localHandler)));
+    return openRequests.track(openWrites.track(forwarder.execute(request, localHandler)));
   }
 
   @Override
@@ -203,7 +203,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
 
   /** The control address of the leader, if it is another manager and its address is known. */
   public Optional<InetSocketAddress> leader() {
-    return managers.leader().filter(id -> !id.equals(managers.self())).flatMap(this::address);
+    return managers.leader().filter(id -> !id.equals(managers.selfId())).flatMap(this::address);
   }
 
   private Optional<InetSocketAddress> address(String id) {
@@ -223,7 +223,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     if (journal.writeProblem().isPresent()) {
       return Optional.of("the journal takes no writes" + asOf);
     }
-    return readIndexWait.isBehind() && !commands.hasLeader()
+    return readIndexWait.isBehind() && !commands.acceptsCommands()
         ? Optional.of("this manager has not caught up" + asOf)
         : Optional.empty();
   }

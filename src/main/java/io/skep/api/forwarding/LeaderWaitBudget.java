@@ -12,15 +12,15 @@ import java.util.function.LongSupplier;
  */
 final class LeaderWaitBudget {
   private final BooleanSupplier hasLeader;
-  private final long timeout;
+  private final long timeoutNanos;
   private final LongSupplier nanoClock;
   private boolean leaderMissing = true;
   private long missingSinceNanos;
 
   /** Starts the timeout. {@code hasLeader} tells whether a leader with a majority is known. */
-  LeaderWaitBudget(BooleanSupplier hasLeader, Duration timeout, LongSupplier nanoClock) {
+  LeaderWaitBudget(BooleanSupplier hasLeader, Duration timeoutNanos, LongSupplier nanoClock) {
     this.hasLeader = hasLeader;
-    this.timeout = timeout.toNanos();
+    this.timeoutNanos = timeoutNanos.toNanos();
     this.nanoClock = nanoClock;
     this.missingSinceNanos = nanoClock.getAsLong();
   }
@@ -38,6 +38,6 @@ final class LeaderWaitBudget {
 
   /** Whether there has been no leader for so long that requests should fail. */
   synchronized boolean isExhausted() {
-    return leaderMissing && nanoClock.getAsLong() - missingSinceNanos > timeout;
+    return leaderMissing && nanoClock.getAsLong() - missingSinceNanos > timeoutNanos;
   }
 }

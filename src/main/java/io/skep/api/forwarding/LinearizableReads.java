@@ -25,22 +25,22 @@ final class LinearizableReads {
   /** How long a request that only this manager can answer waits for the view to catch up. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
-  private final Supplier<CompletionStage<OptionalLong>> lengthIfLeading;
+  private final Supplier<CompletionStage<OptionalLong>> lastIndexIfLeader;
   private final ReadIndexQuery readIndexQuery; // asks a remote leader for its last index
   private final ReadIndexWait readIndexWait;
-  private final Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forward;
+  private final Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forwardToLeader;
   private final WaitPolicy waitPolicy;
 
   LinearizableReads(
-      Supplier<CompletionStage<OptionalLong>> lengthIfLeading,
+      Supplier<CompletionStage<OptionalLong>> lastIndexIfLeader,
       ReadIndexQuery readIndexQuery,
       ReadIndexWait readIndexWait,
-      Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forward,
+      Function<ApiRequest, CompletionStage<ForwardedRequest.Outcome>> forwardToLeader,
       WaitPolicy waitPolicy) {
-    this.lengthIfLeading = lengthIfLeading;
+    this.lastIndexIfLeader = lastIndexIfLeader;
     this.readIndexQuery = readIndexQuery;
     this.readIndexWait = readIndexWait;
-    this.forward = forward;
+    this.forwardToLeader = forwardToLeader;
     this.waitPolicy = waitPolicy;
   }
 
@@ -92,7 +92,7 @@ final class LinearizableReads {
 
   private CompletionStage<ApiResponse> answerThroughLeader(
       ApiRequest request, Handler localHandler, long deadline) {
-    return forward
+    return forwardToLeader
         .apply(request)
         .thenCompose(
             outcome ->
@@ -141,23 +141,23 @@ final class LinearizableReads {
   }
 
   private CompletionStage<Freshness> freshnessAsLeader() {
-    return lengthIfLeading
+    return lastIndexIfLeader
         .get()
-        .thenCompose(length -> awaitIndex(length, readIndexWait::awaitOwnLog));
+        .thenCompose(readIndex -> awaitIndex(readIndex, readIndexWait::awaitOwnLog));
   }
 
   private CompletionStage<Freshness> freshnessAsFollower() {
     return readIndexQuery
         .query()
-        .thenCompose(length -> awaitIndex(length, readIndexWait::awaitIndex));
+        .thenCompose(readIndex -> awaitIndex(readIndex, readIndexWait::awaitIndex));
   }
 
   private static CompletionStage<Freshness> awaitIndex(
-      OptionalLong length, LongFunction<CompletionStage<Boolean>> waitForView) {
-    return length.isEmpty()
+      OptionalLong readIndex, LongFunction<CompletionStage<Boolean>> waitForView) {
+    return readIndex.isEmpty()
         ? CompletableFuture.completedFuture(Freshness.NO_LEADER)
         : waitForView
-            .apply(length.getAsLong())
+            .apply(readIndex.getAsLong())
             .thenApply(reached -> reached ? Freshness.CURRENT : Freshness.BEHIND);
   }
 

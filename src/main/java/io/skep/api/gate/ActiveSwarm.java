@@ -1,7 +1,7 @@
 package io.skep.api.gate;
 
-import io.skep.audit.output.LastOutput;
-import io.skep.ca.ExternalAuthorities;
+import io.skep.audit.output.FailedTaskOutput;
+import io.skep.ca.ExternalCaClients;
 import io.skep.command.Commands;
 import io.skep.command.RefusalLog;
 import io.skep.diagnosis.network.NetworkCheck;
@@ -23,16 +23,16 @@ public record ActiveSwarm(
     TaskLogs logs,
     NetworkCheck networkCheck,
     SwarmHistory history,
-    SecretBox secrets,
-    ExternalAuthorities external,
+    SecretBox secretBox,
+    ExternalCaClients externalCas,
     RefusalLog refusals,
     LeaderClient leader,
     IdSource ids,
     SecretDrivers secretDrivers,
-    QueryPools questions,
-    Optional<LastOutput> output,
+    QueryPools queryPools,
+    Optional<FailedTaskOutput> lastOutput,
     AgentQuestions agents,
-    LoginCheck logins,
+    LoginCheck loginCheck,
     TransferProgress progress) {
   /** Creates an instance with the default limits and without stored task output. */
   public ActiveSwarm(
@@ -41,8 +41,8 @@ public record ActiveSwarm(
       TaskLogs logs,
       NetworkCheck networkCheck,
       SwarmHistory history,
-      SecretBox secrets,
-      ExternalAuthorities external,
+      SecretBox secretBox,
+      ExternalCaClients externalCas,
       RefusalLog refusals,
       LeaderClient leader,
       IdSource ids) {
@@ -52,8 +52,8 @@ public record ActiveSwarm(
         logs,
         networkCheck,
         history,
-        secrets,
-        external,
+        secretBox,
+        externalCas,
         refusals,
         leader,
         ids,
@@ -66,6 +66,6 @@ public record ActiveSwarm(
   }
 
   public Limits limits() {
-    return questions.limits();
+    return queryPools.limits();
   }
 }

@@ -16,7 +16,7 @@ public interface ContainerAttachments {
    * Allocates an address for a container, and makes sure that the engine has the network. Fails
    * with {@link ApiException}: 404 for a network (name or id) that the swarm does not have.
    *
-   * @param container its id, or its label {@link io.skep.agent.engine.TaskLabels#CONTAINER}
+   * @param container its id, or its label {@link io.skep.agent.engine.TaskLabels#STANDALONE_KEY}
    * @param address the address that the user requested; null for any
    */
   CompletionStage<Allocation> attach(

@@ -38,7 +38,7 @@ public final class HistoryLookup {
   /** Returns the object; throws {@link ApiException} 404 if none matches, 400 if several do. */
   public NamedObject object(EntityKind kind, String nameOrId) {
     return find(List.of(kind), nameOrId)
-        .orElseThrow(() -> LostHistory.notFound(view, kind + " " + nameOrId + " not found"));
+        .orElseThrow(() -> HistoryErrors.notFound(view, kind + " " + nameOrId + " not found"));
   }
 
   /** Finds an object of any of these kinds; throws {@link ApiException} 400 if several match. */

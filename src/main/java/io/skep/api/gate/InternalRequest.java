@@ -37,13 +37,13 @@ public final class InternalRequest {
    * with {@link ApiException} if the leader reports an error.
    */
   public static CompletionStage<Void> send(
-      Gate gate, Principal principal, String path, Record body, Handler localHandler) {
+      ManagerGate gate, Principal principal, String path, Record body, Handler localHandler) {
     return exchange(gate, principal, path, body, localHandler).thenAccept(response -> {});
   }
 
   /** Like {@link #send}, but returns the record that the leader passed to {@link #response}. */
   public static <T extends Record> CompletionStage<T> call(
-      Gate gate,
+      ManagerGate gate,
       Principal principal,
       String path,
       Record body,
@@ -75,12 +75,12 @@ public final class InternalRequest {
   }
 
   private static CompletionStage<Supplier<JsonNode>> exchange(
-      Gate gate, Principal principal, String path, Record body, Handler localHandler) {
-    return exchange(gate.manager(), principal, path, body, gate.onLeader(localHandler));
+      ManagerGate gate, Principal principal, String path, Record body, Handler localHandler) {
+    return exchange(gate.activeSwarm(), principal, path, body, gate.onLeader(localHandler));
   }
 
   private static CompletionStage<Supplier<JsonNode>> exchange(
-      ActiveSwarm swarm, Principal principal, String path, Record body, Handler leader) {
+      ActiveSwarm swarm, Principal principal, String path, Record body, Handler leaderHandler) {
     ApiRequest request =
         new ApiRequest(
             swarm.ids().next(),
@@ -96,10 +96,10 @@ public final class InternalRequest {
             Headers.NONE,
             Json.line(JSON.valueToTree(body)));
     return CompletableFuture.completedFuture(request)
-        .thenCompose(leader::handle)
+        .thenCompose(leaderHandler::handle)
         .thenApply(
             response -> {
-              if (!(response.body() instanceof ApiResponse.Whole(ByteString bytes))) {
+              if (!(response.body() instanceof ApiResponse.InMemory(ByteString bytes))) {
                 return JSON::nullNode;
               }
               Supplier<JsonNode> json = () -> request.withBody(bytes).json();
@@ -110,7 +110,7 @@ public final class InternalRequest {
             });
   }
 
-  public static <T extends Record> T read(ApiRequest request, Class<T> type) {
+  public static <T extends Record> T parseBody(ApiRequest request, Class<T> type) {
     return JSON.convertValue(request.json(), type);
   }
 }

@@ -10,7 +10,7 @@ public enum LocalNodeState {
   ERROR,
   LOCKED;
 
-  public String text() {
+  public String apiName() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

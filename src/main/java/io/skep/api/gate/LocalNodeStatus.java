@@ -16,15 +16,15 @@ public record LocalNodeStatus(
   public static final LocalNodeStatus NOT_IN_SWARM =
       new LocalNodeStatus(Optional.empty(), "", "", List.of());
 
-  public static final String LOCKED_ERROR = Gate.LOCKED;
+  public static final String LOCKED_ERROR = ManagerGate.LOCKED;
 
   /** The start of the error of a manager that has not read its log yet. */
   public static final String LOG_UNREAD_ERROR =
       "This manager has not read the events of its swarm yet";
 
-  public static final String ALREADY_IN_SWARM_ERROR = Gate.ALREADY_IN_SWARM;
+  public static final String ALREADY_IN_SWARM_ERROR = ManagerGate.ALREADY_IN_SWARM;
 
-  public static final String NOT_IN_SWARM_ERROR = Gate.NOT_IN_SWARM;
+  public static final String NOT_IN_SWARM_ERROR = ManagerGate.NOT_IN_SWARM;
 
   public static LocalNodeStatus of(NodeId node, String address) {
     return new LocalNodeStatus(Optional.of(node), address, "", List.of());

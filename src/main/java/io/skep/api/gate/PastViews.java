@@ -32,14 +32,14 @@ public final class PastViews {
    */
   static CompletionStage<SwarmView> at(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
-        .questions()
+        .queryPools()
         .submit(QueryPools.Kind.PAST, request, () -> restore(swarm, moment, request));
   }
 
   /** Returns the index of the last event at a moment. Fails like {@link #at}, except for 404. */
   static CompletionStage<Long> index(ActiveSwarm swarm, AsOf moment, ApiRequest request) {
     return swarm
-        .questions()
+        .queryPools()
         .submit(
             QueryPools.Kind.PAST, request, () -> resolveIndex(swarm, moment, request.receivedAt()));
   }
@@ -58,7 +58,7 @@ public final class PastViews {
       case AsOf.Time(Instant time) ->
           Math.max(
               time.isBefore(horizon.time()) ? 0 : horizon.index(),
-              EventTimes.lastIndexAt(after -> swarm.history().after(after, 1), last, time));
+              EventTimes.lastIndexAt(after -> swarm.history().eventsAfter(after, 1), last, time));
     };
   }
 
@@ -67,7 +67,7 @@ public final class PastViews {
     // Errors quote the requested time, because before the horizon its index is only approximate.
     String momentText =
         moment instanceof AsOf.Time(Instant time) ? "at " + time : "right after event " + index;
-    LostHistory.requireRetained(swarm.view().current(), index, momentText);
+    HistoryErrors.requireRetained(swarm.view().current(), index, momentText);
     SwarmView view =
         swarm
             .view()
@@ -75,9 +75,9 @@ public final class PastViews {
                 index,
                 after -> {
                   request.requireConnected();
-                  return swarm.history().after(after, SwarmHistory.PAGE_SIZE);
+                  return swarm.history().eventsAfter(after, SwarmHistory.PAGE_SIZE);
                 });
-    LostHistory.requireRetained(
+    HistoryErrors.requireRetained(
         swarm.view().current(), index, momentText); // The horizon may have advanced.
     if (view.horizon().isAhead()) { // The view was built from incomplete events.
       throw new ApiException(503, "the retention is removing this moment from the history");

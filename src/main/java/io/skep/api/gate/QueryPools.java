@@ -34,10 +34,10 @@ public final class QueryPools {
     PAST(1),
     OVERVIEWS(2);
 
-    private final int pools;
+    private final int threads;
 
-    Kind(int pools) {
-      this.pools = pools;
+    Kind(int threads) {
+      this.threads = threads;
     }
   }
 
@@ -50,8 +50,8 @@ public final class QueryPools {
     for (Kind kind : Kind.values()) {
       ThreadPoolExecutor pool =
           new ThreadPoolExecutor(
-              kind.pools,
-              kind.pools,
+              kind.threads,
+              kind.threads,
               IDLE_SECONDS,
               TimeUnit.SECONDS,
               new LinkedBlockingQueue<>((int) limits.max(Limit.WAITING_QUESTIONS)),

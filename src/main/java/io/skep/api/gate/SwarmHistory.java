@@ -16,7 +16,7 @@ public interface SwarmHistory extends StoredEvents {
   int PAGE_SIZE = 1000;
 
   /** Returns up to {@code limit} (at least 1) events after an index, in order; 0 is the start. */
-  List<LoggedEvent> after(long index, int limit);
+  List<LoggedEvent> eventsAfter(long index, int limit);
 
   /** Lazily returns all events of one entity, oldest first; empty if it never existed. */
   default Stream<LoggedEvent> of(String persistenceId) {
@@ -26,7 +26,7 @@ public interface SwarmHistory extends StoredEvents {
   /** The default omits Raft terms, sequence numbers and stored types: only the journal has them. */
   @Override
   default List<StoredEvent> readAfter(long index, int limit) {
-    return after(index, limit).stream()
+    return eventsAfter(index, limit).stream()
         .map(
             event ->
                 StoredEvent.of(
@@ -46,12 +46,13 @@ public interface SwarmHistory extends StoredEvents {
 
   /** Returns all events in order, read lazily. */
   default Stream<LoggedEvent> all() {
-    return from(0);
+    return streamAfter(0);
   }
 
   /** Returns all events after an index in order, read lazily. */
-  default Stream<LoggedEvent> from(long index) {
-    return Pages.stream(() -> after(index, PAGE_SIZE), last -> after(last.index(), PAGE_SIZE));
+  default Stream<LoggedEvent> streamAfter(long index) {
+    return Pages.stream(
+        () -> eventsAfter(index, PAGE_SIZE), last -> eventsAfter(last.index(), PAGE_SIZE));
   }
 
   /** Wraps this history so that reads throw an ApiException once the client disconnects. */
@@ -59,9 +60,9 @@ public interface SwarmHistory extends StoredEvents {
     SwarmHistory delegate = this;
     return new SwarmHistory() {
       @Override
-      public List<LoggedEvent> after(long index, int limit) {
+      public List<LoggedEvent> eventsAfter(long index, int limit) {
         request.requireConnected();
-        return delegate.after(index, limit);
+        return delegate.eventsAfter(index, limit);
       }
 
       @Override
@@ -90,8 +91,8 @@ public interface SwarmHistory extends StoredEvents {
   static SwarmHistory of(EventHistory eventHistory) {
     return new SwarmHistory() {
       @Override
-      public List<LoggedEvent> after(long index, int limit) {
-        return eventHistory.after(index, limit);
+      public List<LoggedEvent> eventsAfter(long index, int limit) {
+        return eventHistory.eventsAfter(index, limit);
       }
 
       @Override
@@ -106,7 +107,7 @@ public interface SwarmHistory extends StoredEvents {
 
       @Override
       public Stream<LoggedEvent> of(String persistenceId) {
-        return eventHistory.of(persistenceId);
+        return eventHistory.streamEventsOf(persistenceId);
       }
 
       @Override

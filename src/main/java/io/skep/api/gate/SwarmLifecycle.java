@@ -18,7 +18,7 @@ public interface SwarmLifecycle {
   LocalNodeState state();
 
   /** The swarm, if this node is one of its managers and is {@link LocalNodeState#ACTIVE}. */
-  Optional<ActiveSwarm> manager();
+  Optional<ActiveSwarm> activeSwarm();
 
   /**
    * Registers a listener for each swarm that this daemon starts to manage. It may also be called
@@ -37,7 +37,7 @@ public interface SwarmLifecycle {
    * The storage format number of the release whose default behaviours this node's swarm uses; the
    * newest outside a swarm.
    */
-  default int defaults() {
+  default int defaultsVersion() {
     return Default.NEWEST;
   }
 
@@ -45,12 +45,12 @@ public interface SwarmLifecycle {
   LocalNodeStatus localStatus();
 
   /** Whether the node is briefly closed in order to reopen with another role or address. */
-  default boolean isReopening() {
+  default boolean isRestarting() {
     return false;
   }
 
   /** Lets a manager with a full disk write, for a request that may free space. Never fails. */
-  default CompletionStage<Void> makeRoom() {
+  default CompletionStage<Void> releaseDiskReserve() {
     return CompletableFuture.completedStage(null);
   }
 
@@ -60,7 +60,7 @@ public interface SwarmLifecycle {
   }
 
   /** The id of this node; empty outside a swarm. */
-  default Optional<NodeId> node() {
+  default Optional<NodeId> localNodeId() {
     return localStatus().node();
   }
 
@@ -87,7 +87,7 @@ public interface SwarmLifecycle {
    * soon as one is reachable. Fails with {@link ApiException}, also if this host is a clone of a
    * node that is still running.
    */
-  default CompletionStage<Void> move(NodeMove request, Meta meta) {
+  default CompletionStage<Void> changeAddresses(AddressChange request, Meta meta) {
     return CompletableFuture.failedFuture(
         new ApiException(503, LocalNodeStatus.NOT_IN_SWARM_ERROR));
   }

@@ -74,7 +74,7 @@ public record DoctorRoute(
           .checkLogGrowth(node.get(), visibility.canReadAllServices(request))
           .ifPresent(checks::add);
       if (visibility.canReadContainers(request) && Health.OK.equals(components.get("engine"))) {
-        sockets.of(runningContainers()).ifPresent(checks::add);
+        sockets.checkMounts(runningContainers()).ifPresent(checks::add);
       }
       checks.addAll(serviceChecks(visibility.unhealthyServices(request)));
       visibility
@@ -83,7 +83,10 @@ public record DoctorRoute(
       return ApiResponse.json(
           200,
           new Report(
-              Release.CURRENT.version(), lifecycle.manager().isPresent(), settings.get(), checks));
+              Release.CURRENT.version(),
+              lifecycle.activeSwarm().isPresent(),
+              settings.get(),
+              checks));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(503, "this daemon is stopping");

@@ -39,7 +39,7 @@ public final class Health {
   private static final String JOINING_MESSAGE =
       "This node waits to join a swarm, but no manager lets it in: check that it reaches the"
           + " address it was given, or give up with \"docker swarm leave\".";
-  private static final String REOPENING_MESSAGE =
+  private static final String RESTARTING_MESSAGE =
       "This node is changing its role or its address: ask again in a few seconds.";
   private static final String NO_QUORUM_ADVICE =
       " Start the managers that are down and check that they reach each other. "
@@ -79,8 +79,8 @@ public final class Health {
   public CompletionStage<SortedMap<String, String>> checkComponents() {
     SortedMap<String, String> statuses = knownStatuses();
     statuses.put("api", OK);
-    if (lifecycle.isReopening()) {
-      statuses.put("swarm", REOPENING_MESSAGE);
+    if (lifecycle.isRestarting()) {
+      statuses.put("swarm", RESTARTING_MESSAGE);
     }
     CompletableFuture<String> engineCheck =
         withTimeout(
@@ -88,14 +88,14 @@ public final class Health {
             "The Docker Engine takes connections, but does not answer: restart it.");
     CompletableFuture<String> leaderCheck =
         lifecycle
-            .manager()
+            .activeSwarm()
             .map(this::checkLeader)
             .orElseGet(() -> CompletableFuture.completedFuture(OK));
     return engineCheck.thenCombine(
         leaderCheck,
         (engineStatus, leaderStatus) -> {
           statuses.put("engine", engineStatus);
-          if (lifecycle.manager().isPresent()) {
+          if (lifecycle.activeSwarm().isPresent()) {
             statuses.put("leader", leaderStatus);
           }
           return statuses;
@@ -141,7 +141,7 @@ public final class Health {
       case ACTIVE, ERROR ->
           !localNodeStatus.error().isEmpty()
               ? localNodeStatus.error()
-              : localNodeStatus.node().isEmpty() ? REOPENING_MESSAGE : OK;
+              : localNodeStatus.node().isEmpty() ? RESTARTING_MESSAGE : OK;
     };
   }
 
@@ -151,9 +151,9 @@ public final class Health {
 
   /** Checks whether the other managers consider this node down, which it cannot notice locally. */
   private String statusInSwarm() {
-    Optional<NodeId> self = lifecycle.node();
+    Optional<NodeId> self = lifecycle.localNodeId();
     return lifecycle
-        .manager()
+        .activeSwarm()
         .flatMap(swarm -> self.flatMap(id -> swarm.view().current().node(id)))
         .map(node -> node.value().status())
         .filter(status -> NodeState.DOWN.is(status.state()))

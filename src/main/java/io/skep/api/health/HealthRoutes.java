@@ -68,7 +68,7 @@ public final class HealthRoutes {
                     .filter(component -> !component.getValue().equals(Health.OK))
                     .map(
                         component ->
-                            HostRemedies.ofComponent(component.getKey(), component.getValue()))
+                            HostRemedies.suggestedCommand(component.getKey(), component.getValue()))
                     .limit(1)
                     .forEach(json.putArray("next")::add);
               }
@@ -110,6 +110,6 @@ public final class HealthRoutes {
             200,
             Optional.of("application/json"),
             List.of(),
-            new ApiResponse.Whole(OpenApi.document())));
+            new ApiResponse.InMemory(OpenApi.document())));
   }
 }

@@ -89,12 +89,15 @@ public final class Metrics {
         it -> it.view().horizon().archived());
     registerLogGrowth();
     gauge("skep_services", "Services in the swarm", it -> it.view().services().size());
-    gauge("skep_leader", "1 if this manager leads the swarm, else 0", it -> it.leads() ? 1 : 0);
+    gauge(
+        "skep_leader",
+        "1 if this manager leads the swarm, else 0",
+        it -> it.isActiveLeader() ? 1 : 0);
     gauge(
         "skep_majority",
         "1 if a leader has a majority, as far as this manager knows; else 0, and"
             + " the swarm cannot be changed",
-        it -> it.majority() ? 1 : 0);
+        it -> it.hasMajority() ? 1 : 0);
     registerReplayCheck();
     registerNodes();
     registerConditions();
@@ -131,16 +134,16 @@ public final class Metrics {
     gauge(
         "skep_log_size_bytes",
         "Size of the events on this manager's disk; 0 if they are in Cassandra",
-        it -> it.outlook().logBytes().orElse(0));
+        it -> it.diskForecast().logBytes().orElse(0));
     gauge(
         "skep_log_growth_bytes_per_second",
         "How fast the log has grown in the last hour",
-        it -> it.outlook().growth().bytesPerSecond());
+        it -> it.diskForecast().growth().bytesPerSecond());
     gauge(
         "skep_log_disk_full_seconds",
         "Time until the log has filled this manager's disk at that rate; +Inf if it never will",
         it ->
-            it.outlook()
+            it.diskForecast()
                 .timeUntilFull()
                 .map(left -> (double) left.toSeconds())
                 .orElse(Double.POSITIVE_INFINITY));
@@ -152,7 +155,7 @@ public final class Metrics {
             sample ->
                 source
                     .managerValues()
-                    .flatMap(it -> it.outlook().growth().topWriter())
+                    .flatMap(it -> it.diskForecast().growth().topWriter())
                     .ifPresent(topWriter -> sample.call(topWriter.share(), topWriter.service())))
         .register(registry);
   }
@@ -165,11 +168,11 @@ public final class Metrics {
     counter(
         "skep_replay_events_total",
         "Events that were applied again to check this manager's state",
-        it -> it.replay().events());
+        it -> it.replay().replayedEvents());
     counter(
         "skep_replay_seconds_total",
         "Time that this check took",
-        it -> it.replay().taken().toNanos() / 1e9);
+        it -> it.replay().busyTime().toNanos() / 1e9);
   }
 
   private void counter(String name, String help, ToDoubleFunction<ManagerValues> value) {
@@ -182,7 +185,7 @@ public final class Metrics {
   }
 
   private void registerNodes() {
-    if (!source.nodesByState()) {
+    if (!source.countsNodesByState()) {
       gauge("skep_nodes", "Nodes in the swarm", it -> it.view().nodes().size());
       return;
     }
@@ -260,7 +263,7 @@ public final class Metrics {
     gauge(
         "skep_volumes_with_problems",
         "Cluster volumes whose driver fails, that are held by a lost node, or that are suspended",
-        it -> VolumeProblems.count(it.view()));
+        it -> VolumeProblems.countWithProblems(it.view()));
   }
 
   private static void sampleVolumes(SwarmView view, GaugeWithCallback.Callback sample) {
@@ -341,11 +344,11 @@ public final class Metrics {
   }
 
   /** Returns the same routes, with their response times measured. */
-  public Router timed(Router routes) {
-    return Router.builder().include(routes, this::timed).build();
+  public Router withTiming(Router routes) {
+    return Router.builder().include(routes, this::withTiming).build();
   }
 
-  private Handler timed(String method, Handler handler) {
+  private Handler withTiming(String method, Handler handler) {
     return request -> {
       long startNanos = System.nanoTime();
       try {
@@ -394,6 +397,6 @@ public final class Metrics {
             200,
             Optional.of(writer.getContentType()),
             List.of(),
-            new ApiResponse.Whole(ByteString.fromArray(text.toByteArray()))));
+            new ApiResponse.InMemory(ByteString.fromArray(text.toByteArray()))));
   }
 }

@@ -27,7 +27,7 @@ public interface MetricsSource {
   }
 
   /** Whether {@code skep_nodes} has a series for each state, or one for all as in 0.1.0. */
-  default boolean nodesByState() {
+  default boolean countsNodesByState() {
     return true;
   }
 
@@ -35,7 +35,7 @@ public interface MetricsSource {
    * Values that only managers have.
    *
    * @param lastIndex index of the last committed event
-   * @param majority whether there is a leader with a majority, as far as this manager knows
+   * @param hasMajority whether there is a leader with a majority, as far as this manager knows
    * @param clockSkew how far each node's clock is ahead of the leader's, by node name; empty if
    *     another manager leads
    * @param replay the results of the background check that replaying the log yields the swarm state
@@ -43,12 +43,12 @@ public interface MetricsSource {
   record ManagerValues(
       SwarmView view,
       long lastIndex,
-      boolean leads,
-      boolean majority,
+      boolean isActiveLeader,
+      boolean hasMajority,
       List<Managers.Manager> managers,
       Map<String, Duration> clockSkew,
       ReplayCheck.Status replay,
-      DiskForecast outlook) {
+      DiskForecast diskForecast) {
     public ManagerValues {
       managers = List.copyOf(managers);
       clockSkew = Map.copyOf(clockSkew);

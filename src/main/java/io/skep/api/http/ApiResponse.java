@@ -24,7 +24,7 @@ public record ApiResponse(
 
   public sealed interface Body {}
 
-  public record Whole(ByteString bytes) implements Body {}
+  public record InMemory(ByteString bytes) implements Body {}
 
   /**
    * A streaming body; each element is flushed immediately. The stream is cancelled when the client
@@ -33,12 +33,12 @@ public record ApiResponse(
   public record Streamed(Source<ByteString, ?> bytes) implements Body {}
 
   public static ApiResponse json(int status, Object value) {
-    return new ApiResponse(status, JSON, List.of(), new Whole(Json.line(value)));
+    return new ApiResponse(status, JSON, List.of(), new InMemory(Json.line(value)));
   }
 
   public static ApiResponse empty(int status) {
     return new ApiResponse(
-        status, Optional.empty(), List.of(), new Whole(ByteString.emptyByteString()));
+        status, Optional.empty(), List.of(), new InMemory(ByteString.emptyByteString()));
   }
 
   /** An error response in Docker's format: {@code {"message": ...}}. */
@@ -51,7 +51,7 @@ public record ApiResponse(
         status,
         Optional.of("text/plain; charset=utf-8"),
         List.of(),
-        new Whole(ByteString.fromArray(text.getBytes(StandardCharsets.UTF_8))));
+        new InMemory(ByteString.fromArray(text.getBytes(StandardCharsets.UTF_8))));
   }
 
   public static ApiResponse stream(

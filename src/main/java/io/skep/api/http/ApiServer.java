@@ -44,13 +44,13 @@ public final class ApiServer implements AutoCloseable {
   private final RequestFilter filter;
   private final ClientQuotas quotas;
   private final ApiService service;
-  private final PassThrough engine;
+  private final EngineUpstream engine;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Listener> adopted = new CopyOnWriteArrayList<>();
   private final ConcurrentMap<SocketDuplex, CompletableFuture<Void>> clients =
       new ConcurrentHashMap<>();
 
-  private ApiServer(RequestFilter filter, ApiService service, PassThrough engine) {
+  private ApiServer(RequestFilter filter, ApiService service, EngineUpstream engine) {
     this.filter = filter;
     this.service = service;
     this.quotas = new ClientQuotas(service.limits(), System::nanoTime);
@@ -65,7 +65,7 @@ public final class ApiServer implements AutoCloseable {
       ActorSystem<?> system,
       List<ListenAddress> addresses,
       Router router,
-      PassThrough engine,
+      EngineUpstream engine,
       RequestFilter filter)
       throws IOException {
     ApiServer server =
@@ -88,11 +88,11 @@ public final class ApiServer implements AutoCloseable {
    */
   public static ApiServer startPublic(
       ActorSystem<?> system, ListenAddress.Tcp address, Router routes) throws IOException {
-    PassThrough others = new NotFoundHandler();
+    EngineUpstream others = new NotFoundHandler();
     ApiServer server =
         new ApiServer(
             RequestFilter.NONE, new ApiService(system, routes, others::oldestVersion), others);
-    server.listeners.add(Listener.openToAll(address));
+    server.listeners.add(Listener.openOnAnyAddress(address));
     server.listeners.forEach(listener -> listener.start(server::serve));
     return server;
   }
@@ -115,7 +115,7 @@ public final class ApiServer implements AutoCloseable {
    */
   public ListenAddress addAuthenticatedPort(
       ListenAddress.Tcp address, @Nullable Supplier<Optional<SSLContext>> tls) throws IOException {
-    Listener listener = tls == null ? Listener.open(address) : Listener.openToAll(address);
+    Listener listener = tls == null ? Listener.open(address) : Listener.openOnAnyAddress(address);
     listeners.add(listener);
     listener.start(
         accepted ->
@@ -180,7 +180,7 @@ public final class ApiServer implements AutoCloseable {
   private void serveWithQuota(
       Listener.Accepted accepted, boolean local, Consumer<ClientQuotas.Connection> serve) {
     try (ClientQuotas.Connection quota = quotas.connect(accepted.principal(), local)) {
-      Exceeded excess = quota.excess().orElse(null);
+      Exceeded excess = quota.exceededLimit().orElse(null);
       if (excess != null) {
         if (excess.value() > excess.max() + ClientQuotas.MAX_REFUSED_CONNECTIONS) {
           return;

@@ -19,20 +19,21 @@ import org.apache.pekko.util.ByteString;
 final class ApiService {
 
   private final ActorSystem<?> system;
-  private final RequestDispatcher handling;
+  private final RequestDispatcher dispatcher;
 
   ApiService(ActorSystem<?> system, Router router, Supplier<ApiVersion> oldestVersion) {
     this.system = system;
-    this.handling = new RequestDispatcher(router, system, oldestVersion);
+    this.dispatcher = new RequestDispatcher(router, system, oldestVersion);
   }
 
   Limits limits() {
-    return handling.limits();
+    return dispatcher.limits();
   }
 
   /** Whether the request matches a route, or has an unsupported API version. */
   boolean serves(String method, RequestTarget target) {
-    return handling.versionError(target).isPresent() || handling.match(method, target).isPresent();
+    return dispatcher.versionError(target).isPresent()
+        || dispatcher.match(method, target).isPresent();
   }
 
   /** Reads the body and blocks for the response. Throws on an oversized body, leaving it unread. */
@@ -45,7 +46,7 @@ final class ApiService {
             () ->
                 input.withDisconnectCheck(
                     clientLeft ->
-                        handling
+                        dispatcher
                             .dispatch(
                                 head.method(),
                                 request.target(),

@@ -1,7 +1,7 @@
 package io.skep.api.http;
 
 import io.skep.api.http.message.Headers;
-import io.skep.model.input.MomentText;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -45,7 +45,7 @@ public sealed interface AsOf {
 
   private static AsOf parse(String parameter, String text, Function<When.Time, Instant> toInstant) {
     When when =
-        new MomentText(Instant.now(), ZoneOffset.UTC)
+        new MomentParser(Instant.now(), ZoneOffset.UTC)
             .parse(text)
             .orElseThrow(() -> parseError(parameter, text));
     return switch (when) {
@@ -61,6 +61,6 @@ public sealed interface AsOf {
 
   public static ApiException parseError(String parameter, String text) {
     return new ApiException(
-        400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentText.EXPECTED));
+        400, "%s: '%s' (expected: %s)".formatted(parameter, text, MomentParser.EXPECTED));
   }
 }

@@ -35,7 +35,7 @@ final class ClientConnection implements Runnable {
   private final ApiPeer peer;
   private final RequestFilter filter;
   private final ApiService service;
-  private final PassThrough engine;
+  private final EngineUpstream engine;
   private final ClientQuotas.Connection quota;
   private final ClientInput clientInput;
   private final MessageInput input;
@@ -48,7 +48,7 @@ final class ClientConnection implements Runnable {
       ApiPeer peer,
       RequestFilter filter,
       ApiService service,
-      PassThrough engine,
+      EngineUpstream engine,
       ClientQuotas.Connection quota) {
     this.quota = quota;
     this.clientInput = new ClientInput(client);
@@ -89,7 +89,7 @@ final class ClientConnection implements Runnable {
             }
           }
         }
-        case CLOSE -> input.copyRest(discarded -> {});
+        case CLOSE -> input.copyUntilEnd(discarded -> {});
         case TUNNEL -> tunnel();
       }
     }
@@ -99,13 +99,13 @@ final class ClientConnection implements Runnable {
   /** Handles the end of the client's input. The client may still be reading the response. */
   private void onInputEnd() {
     if (currentResponse != null && !currentResponse.isReusable()) {
-      currentResponse.clientDone();
+      currentResponse.onClientInputEnd();
     }
   }
 
   private void tunnel() throws IOException {
     if (currentResponse instanceof ProxyExchange proxyExchange) {
-      input.copyRest(new EngineOutput(proxyExchange.server().duplex()));
+      input.copyUntilEnd(new EngineOutput(proxyExchange.server().duplex()));
     }
   }
 
@@ -115,16 +115,17 @@ final class ClientConnection implements Runnable {
         new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), memory));
     try {
       quota.requireAdmitted();
-      AsOfValidation.check(head.method(), request.target(), head.headers());
+      PastQueryValidation.check(head.method(), request.target(), head.headers());
       filter.apply(request);
       if (!request.principal().equals(peer.principal())) {
         authenticated = true;
       }
       if (request.presetResponse().isPresent()
-          || (request.engine().isEmpty() && service.serves(head.method(), request.target()))) {
+          || (request.engineOverride().isEmpty()
+              && service.serves(head.method(), request.target()))) {
         return respondLocally(request, memory);
       }
-      proxyToEngine(request, request.engine().orElse(engine));
+      proxyToEngine(request, request.engineOverride().orElse(engine));
       return true;
     } catch (ApiException refusal) {
       request.ended(refusal.status());
@@ -148,7 +149,7 @@ final class ClientConnection implements Runnable {
 
   /** Rechecks the request's authorization during a long response, and disconnects if it fails. */
   private void watchAuthorization(IncomingRequest request, ResponseInProgress response) {
-    if (request.conditions().isEmpty()) {
+    if (request.authChecks().isEmpty()) {
       return;
     }
     CompletableFuture.delayedExecutor(
@@ -158,7 +159,7 @@ final class ClientConnection implements Runnable {
               if (readerDone.isDone() || response.isReusable()) {
                 return;
               }
-              if (request.conditions().stream().allMatch(BooleanSupplier::getAsBoolean)) {
+              if (request.authChecks().stream().allMatch(BooleanSupplier::getAsBoolean)) {
                 watchAuthorization(request, response);
               } else {
                 client.close();
@@ -178,7 +179,7 @@ final class ClientConnection implements Runnable {
     ApiResponse response = service.handle(request, clientInput);
     request.ended(
         response.status(),
-        response.body() instanceof ApiResponse.Whole(ByteString whole)
+        response.body() instanceof ApiResponse.InMemory(ByteString whole)
             ? whole
             : ByteString.emptyByteString());
     switch (response.body()) {
@@ -187,7 +188,7 @@ final class ClientConnection implements Runnable {
         watchAuthorization(request, currentResponse);
         return true;
       }
-      case ApiResponse.Whole(ByteString body) -> {
+      case ApiResponse.InMemory(ByteString body) -> {
         boolean keepAlive = head.keepsAlive() && head.protocol().equals("HTTP/1.1");
         if (isRead || (response.status() == 200 && request.query().flag("dryRun"))) {
           // Count the body while it is sent. Changes are exempt: their result must always be
@@ -204,7 +205,7 @@ final class ClientConnection implements Runnable {
   }
 
   /** Forwards a request and its body to the engine. */
-  private void proxyToEngine(IncomingRequest request, PassThrough target) throws IOException {
+  private void proxyToEngine(IncomingRequest request, EngineUpstream target) throws IOException {
     RequestHead head = request.head();
     // These may throw, so they run before the connection to the engine is opened.
     RequestHead engineHead = target.adaptRequest(head, request.target());
@@ -215,10 +216,10 @@ final class ClientConnection implements Runnable {
     Thread.ofVirtual().name("api-answer").start(proxyExchange);
     watchAuthorization(request, proxyExchange);
     request.forward(engineHead, new EngineOutput(server.duplex()));
-    proxyExchange.requestSent();
+    proxyExchange.markRequestSent();
   }
 
-  private static ProxyExchange.Server connect(PassThrough engine) {
+  private static ProxyExchange.Server connect(EngineUpstream engine) {
     try {
       Duplex duplex = engine.open();
       return new ProxyExchange.Server(duplex, new MessageInput(duplex), engine::adaptResponse);
@@ -243,7 +244,7 @@ final class ClientConnection implements Runnable {
   /** Gives the client time to read the last response, and discards what it still sends. */
   private void linger() throws IOException {
     Thread.ofVirtual().name("api-linger").start(() -> GracefulClose.close(client, readerDone));
-    input.copyRest(discarded -> {});
+    input.copyUntilEnd(discarded -> {});
   }
 
   /**

@@ -75,9 +75,9 @@ final class ClientQuotas {
     }
   }
 
-  private static void throwIfExceeded(Optional<Exceeded> excess) {
-    if (excess.isPresent()) {
-      throw new ApiException(TOO_MANY_REQUESTS, excess.get().message());
+  private static void throwIfExceeded(Optional<Exceeded> exceededLimit) {
+    if (exceededLimit.isPresent()) {
+      throw new ApiException(TOO_MANY_REQUESTS, exceededLimit.get().message());
     }
   }
 
@@ -86,21 +86,21 @@ final class ClientQuotas {
 
     private final Client client;
     private final boolean local;
-    private final Optional<Exceeded> excess;
+    private final Optional<Exceeded> exceededLimit;
 
-    private Connection(Client client, boolean local, Optional<Exceeded> excess) {
+    private Connection(Client client, boolean local, Optional<Exceeded> exceededLimit) {
 
       this.client = client;
       this.local = local;
-      this.excess = excess;
+      this.exceededLimit = exceededLimit;
     }
 
-    Optional<Exceeded> excess() {
-      return excess;
+    Optional<Exceeded> exceededLimit() {
+      return exceededLimit;
     }
 
     void requireAdmitted() {
-      throwIfExceeded(excess);
+      throwIfExceeded(exceededLimit);
     }
 
     /** Counts a mutating request against the client's writes per second. */

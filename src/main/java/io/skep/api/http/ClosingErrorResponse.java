@@ -12,7 +12,7 @@ final class ClosingErrorResponse {
     ApiResponse response = ApiResponse.error(refusal.status(), refusal.message());
     ByteString body =
         switch (response.body()) {
-          case ApiResponse.Whole(ByteString bytes) -> bytes;
+          case ApiResponse.InMemory(ByteString bytes) -> bytes;
           case ApiResponse.Streamed streamed ->
               throw new IllegalStateException("body: " + streamed);
         };

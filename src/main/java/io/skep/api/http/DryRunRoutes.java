@@ -28,7 +28,7 @@ final class DryRunRoutes {
   private DryRunRoutes() {}
 
   /** Returns the error response; empty if the request may proceed. */
-  static Optional<ApiResponse> refusal(String method, RequestTarget target) {
+  static Optional<ApiResponse> refuseUnsupported(String method, RequestTarget target) {
     if (method.equals("GET")
         || method.equals("HEAD")
         || !Query.parse(target.rawQuery()).flag("dryRun")

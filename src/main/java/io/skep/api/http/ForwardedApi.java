@@ -27,9 +27,9 @@ public final class ForwardedApi {
           REQUEST_ID_HEADER.toLowerCase(Locale.ROOT),
           AFTER_INDEX_HEADER.toLowerCase(Locale.ROOT));
 
-  private final RequestDispatcher handling;
+  private final RequestDispatcher dispatcher;
   private final ApiService engineOnlyService;
-  private final PassThrough engine;
+  private final EngineUpstream engine;
   private final ClientQuotas tunnelQuotas;
 
   /** Whether only managers may send this header; the name must be in lower case. */
@@ -42,12 +42,12 @@ public final class ForwardedApi {
   }
 
   /** Also passes requests to the Docker Engine for managers that open a tunnel. */
-  public ForwardedApi(Router router, PassThrough engine, ActorSystem<?> system) {
+  public ForwardedApi(Router router, EngineUpstream engine, ActorSystem<?> system) {
     this.engine = engine;
     this.engineOnlyService =
         new ApiService(system, Router.builder().build(), engine::oldestVersion);
     this.tunnelQuotas = new ClientQuotas(engineOnlyService.limits(), System::nanoTime);
-    this.handling = RequestDispatcher.forForwardedRequests(router, system);
+    this.dispatcher = RequestDispatcher.forForwardedRequests(router, system);
   }
 
   /** Handles a request as if {@code principal}, the other manager's client, had sent it here. */
@@ -58,7 +58,7 @@ public final class ForwardedApi {
   /** Handles a request, and aborts long-running work once {@code clientLeft} is true. */
   public CompletionStage<HttpResponse> handle(
       HttpRequest request, Principal principal, BooleanSupplier clientLeft) {
-    return handling.handle(request, principal, clientLeft);
+    return dispatcher.handle(request, principal, clientLeft);
   }
 
   /** Passes a tunnel's requests, which the other manager has authorized, to the Docker Engine. */

@@ -35,10 +35,10 @@ public final class IncomingRequest {
   private RequestTarget target;
   private Principal principal;
   private @Nullable ByteString body;
-  private @Nullable PassThrough engine;
+  private @Nullable EngineUpstream engine;
   private @Nullable ApiResponse presetResponse;
   private Rights readRights = Rights.ALL;
-  private final List<BooleanSupplier> conditions = new ArrayList<>();
+  private final List<BooleanSupplier> authChecks = new ArrayList<>();
   private final Queue<OutcomeListener> listeners = new ConcurrentLinkedQueue<>();
   private final Queue<OutcomeListener> endListeners = new ConcurrentLinkedQueue<>();
   private ApiRequest.@Nullable Attachment attachment;
@@ -52,7 +52,7 @@ public final class IncomingRequest {
      * Called once, on any thread, with status 0 if there was no response. The body is empty if it
      * is streamed or proxied from a Docker Engine.
      */
-    void ended(int status, ByteString body);
+    void onOutcome(int status, ByteString body);
   }
 
   IncomingRequest(
@@ -91,7 +91,7 @@ public final class IncomingRequest {
     if (body == null) {
       body = bodyReader.read(head, input, client);
       // Authorization may have ended while a slow client was sending the body.
-      if (!conditions.stream().allMatch(BooleanSupplier::getAsBoolean)) {
+      if (!authChecks.stream().allMatch(BooleanSupplier::getAsBoolean)) {
         throw new ApiException(
             403, "authorization denied: it has ended while the request was sent");
       }
@@ -183,7 +183,7 @@ public final class IncomingRequest {
   }
 
   /** Proxies the request to another Docker Engine instead of this host's. */
-  public void sendTo(PassThrough other) {
+  public void sendTo(EngineUpstream other) {
     engine = other;
   }
 
@@ -202,8 +202,8 @@ public final class IncomingRequest {
   }
 
   /** Adds an authorization check; a long response is cut off within seconds once it fails. */
-  public void continueWhile(BooleanSupplier condition) {
-    conditions.add(condition);
+  public void abortUnless(BooleanSupplier condition) {
+    authChecks.add(condition);
   }
 
   public void onOutcome(OutcomeListener listener) {
@@ -247,7 +247,7 @@ public final class IncomingRequest {
     for (OutcomeListener listener = listeners.poll();
         listener != null;
         listener = listeners.poll()) {
-      listener.ended(status, responseBody);
+      listener.onOutcome(status, responseBody);
     }
   }
 
@@ -255,7 +255,7 @@ public final class IncomingRequest {
     ended(status, ByteString.emptyByteString());
   }
 
-  Optional<PassThrough> engine() {
+  Optional<EngineUpstream> engineOverride() {
     return Optional.ofNullable(engine);
   }
 
@@ -271,8 +271,8 @@ public final class IncomingRequest {
     return attachment;
   }
 
-  List<BooleanSupplier> conditions() {
-    return conditions;
+  List<BooleanSupplier> authChecks() {
+    return authChecks;
   }
 
   /** Writes the given head and this request's body, which is streamed unless it was read before. */

@@ -67,10 +67,10 @@ final class Listener implements AutoCloseable {
       throw new IOException(
           "cannot listen on " + address + ": without TLS only a loopback address is served");
     }
-    return openToAll(address);
+    return openOnAnyAddress(address);
   }
 
-  static Listener openToAll(ListenAddress.Tcp address) throws IOException {
+  static Listener openOnAnyAddress(ListenAddress.Tcp address) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {
       channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);

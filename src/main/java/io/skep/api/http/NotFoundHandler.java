@@ -6,7 +6,7 @@ import io.skep.api.http.message.ResponseHead;
 import java.io.IOException;
 
 /** Answers 404 to requests without a route, on a port that forwards nothing to Docker Engine. */
-final class NotFoundHandler implements PassThrough {
+final class NotFoundHandler implements EngineUpstream {
   @Override
   public Duplex open() throws IOException {
     throw new IOException("there is no engine behind this port");

@@ -25,7 +25,7 @@ final class PekkoResponses {
         response.contentType().map(ContentTypes::parse).orElse(ContentTypes.NO_CONTENT_TYPE);
     ResponseEntity entity =
         switch (response.body()) {
-          case ApiResponse.Whole whole -> HttpEntities.create(type, whole.bytes());
+          case ApiResponse.InMemory whole -> HttpEntities.create(type, whole.bytes());
           case ApiResponse.Streamed streamed ->
               HttpEntities.createChunked(type, streamed.bytes().filter(chunk -> !chunk.isEmpty()));
         };

@@ -69,7 +69,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   }
 
   @Override
-  public void clientDone() {
+  public void onClientInputEnd() {
     try {
       server.duplex().shutdownOutput();
     } catch (IOException closed) {
@@ -88,7 +88,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     server.duplex().close();
   }
 
-  void requestSent() {
+  void markRequestSent() {
     requestSent.complete(null);
   }
 

@@ -26,7 +26,7 @@ record RequestBody(Limits limits, ClientQuotas.Reservation memory) {
   /** The memory that a JSON value takes in a tree and in a record, besides its text. */
   private static final long MEMORY_PER_VALUE = 128;
 
-  private static final byte[] CONTINUE =
+  private static final byte[] CONTINUE_RESPONSE =
       "HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -37,10 +37,10 @@ record RequestBody(Limits limits, ClientQuotas.Reservation memory) {
       return ByteString.emptyByteString();
     }
     if (framing instanceof BodyFraming.Length(long bytes)) {
-      requireWithin(bytes);
+      requireWithinLimit(bytes);
     }
     if (head.headers().hasToken("Expect", "100-continue")) {
-      client.write(CONTINUE);
+      client.write(CONTINUE_RESPONSE);
     }
     ByteArrayOutputStream buffer = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
     input.decodeBody(framing, chunk -> append(buffer, chunk));
@@ -57,14 +57,14 @@ record RequestBody(Limits limits, ClientQuotas.Reservation memory) {
   }
 
   private void append(ByteArrayOutputStream buffer, ByteBuffer chunk) {
-    requireWithin((long) buffer.size() + chunk.remaining());
+    requireWithinLimit((long) buffer.size() + chunk.remaining());
     memory.reserve(chunk.remaining() * MEMORY_PER_BYTE);
     byte[] bytes = new byte[chunk.remaining()];
     chunk.get(bytes);
     buffer.writeBytes(bytes);
   }
 
-  private void requireWithin(long bytes) {
+  private void requireWithinLimit(long bytes) {
     if (bytes > limits.max(Limit.REQUEST_BYTES)) {
       throw tooLarge(limits, bytes);
     }

@@ -45,7 +45,7 @@ final class RequestDispatcher {
   private final Supplier<ApiVersion> oldestVersion;
   private final boolean fromManagers;
   private final String requestIdPrefix = Long.toString(System.currentTimeMillis(), 36);
-  private final AtomicLong requests = new AtomicLong();
+  private final AtomicLong requestCount = new AtomicLong();
 
   /** Handles requests of clients; headers that only managers may send are ignored. */
   RequestDispatcher(Router router, ActorSystem<?> system, Supplier<ApiVersion> oldestVersion) {
@@ -154,7 +154,8 @@ final class RequestDispatcher {
       return CompletableFuture.completedFuture(ApiResponse.error(404, "page not found"));
     }
     Optional<ApiResponse> malformed =
-        QueryValidation.refusal(method, target).or(() -> DryRunRoutes.refusal(method, target));
+        QueryValidation.refusal(method, target)
+            .or(() -> DryRunRoutes.refuseUnsupported(method, target));
     if (malformed.isPresent()) {
       return CompletableFuture.completedFuture(malformed.get());
     }
@@ -190,7 +191,7 @@ final class RequestDispatcher {
       Rights readRights,
       ApiRequest.@Nullable Attachment attachment) {
     return new ApiRequest(
-        requestIdPrefix + "-" + requests.incrementAndGet(),
+        requestIdPrefix + "-" + requestCount.incrementAndGet(),
         principal,
         Instant.now(),
         target.version().orElse(ApiVersion.MAXIMUM),

@@ -19,7 +19,7 @@ interface ResponseInProgress {
   boolean isReusable();
 
   /** Called at the end of the client's input. Blocks until the whole response is forwarded. */
-  void clientDone();
+  void onClientInputEnd();
 
   /** Called when the client is no longer read. Aborts whatever is still in progress. */
   void close();

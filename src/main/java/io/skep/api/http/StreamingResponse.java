@@ -171,7 +171,7 @@ final class StreamingResponse implements ResponseInProgress, Runnable {
   }
 
   @Override
-  public void clientDone() {
+  public void onClientInputEnd() {
     clientGone.shutdown();
     awaitOutcome();
   }

@@ -1,6 +1,6 @@
 package io.skep.api.idempotency;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
@@ -23,23 +23,24 @@ public final class Idempotency {
 
   private record InFlight(String digest, CompletableFuture<ApiResponse> response) {}
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Duration keyRetention;
   private final ConcurrentMap<String, InFlight> inFlight = new ConcurrentHashMap<>();
 
-  public Idempotency(Gate gate, Duration keyRetention) {
+  public Idempotency(ManagerGate gate, Duration keyRetention) {
     this.gate = gate;
     this.keyRetention = keyRetention;
   }
 
   /** Wraps a handler so that it runs once per key. Dry runs are exempt: they change nothing. */
-  public Handler once(Handler handler) {
+  public Handler oncePerKey(Handler handler) {
     return request -> {
       Optional<String> key = request.headers().value(KEY_HEADER);
       return key.isEmpty() || request.isDryRun()
           ? handler.handle(request)
           : once(
-              new IdempotentRequest(gate.manager(), validateKey(key.get()), request, keyRetention),
+              new IdempotentRequest(
+                  gate.activeSwarm(), validateKey(key.get()), request, keyRetention),
               handler);
     };
   }

@@ -108,7 +108,7 @@ final class IdempotentRequest {
     if (state == null || state.begunAt().isBefore(request.receivedAt().minus(keyRetention))) {
       return Optional.empty();
     }
-    if (!swarm.secrets().decrypt(state.digest()).equals(digest)) {
+    if (!swarm.secretBox().decrypt(state.digest()).equals(digest)) {
       throw mismatchError();
     }
     return Optional.of(state);
@@ -121,10 +121,10 @@ final class IdempotentRequest {
   private CompletionStage<?> begin() {
     BeginRequest begin =
         // The digest is stored encrypted.
-        new BeginRequest(swarm.secrets().seal(digest), request.receivedAt().minus(keyRetention));
+        new BeginRequest(swarm.secretBox().seal(digest), request.receivedAt().minus(keyRetention));
     return swarm
         .commands()
-        .request(id, begin, ErrorResponses.meta(request))
+        .idempotentRequest(id, begin, ErrorResponses.commandMeta(request))
         .thenApply(
             commandResult -> {
               ErrorResponses.requireDone(commandResult);
@@ -191,7 +191,7 @@ final class IdempotentRequest {
   }
 
   private CompletionStage<ApiResponse> recordResponse(ApiResponse response) {
-    if (!(response.body() instanceof ApiResponse.Whole whole)) {
+    if (!(response.body() instanceof ApiResponse.InMemory whole)) {
       throw new IllegalStateException(request.path() + " answers a stream; it takes no key");
     }
     AnswerRequest command =
@@ -202,7 +202,7 @@ final class IdempotentRequest {
                 whole.bytes().utf8String()));
     return swarm
         .commands()
-        .request(id, command, ErrorResponses.meta(request))
+        .idempotentRequest(id, command, ErrorResponses.commandMeta(request))
         .thenApply(
             commandResult -> {
               if (commandResult instanceof CommandResult.Unavailable unavailable) {
@@ -217,6 +217,6 @@ final class IdempotentRequest {
         answer.status(),
         Optional.ofNullable(answer.contentType()),
         List.of(),
-        new ApiResponse.Whole(ByteString.fromString(answer.body())));
+        new ApiResponse.InMemory(ByteString.fromString(answer.body())));
   }
 }

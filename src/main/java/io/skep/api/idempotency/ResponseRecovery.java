@@ -54,7 +54,7 @@ public final class ResponseRecovery {
   static Optional<ApiResponse> fromLog(SwarmHistory history, ApiRequest request, long after) {
     String cause = "command:" + request.id() + " ";
     return history
-        .from(after)
+        .streamAfter(after)
         .filter(event -> event.recorded().meta().cause().value().startsWith(cause))
         .filter(event -> event.kind() != EntityKind.REQUEST && event.kind() != EntityKind.REFUSAL)
         .findFirst()

@@ -1,8 +1,8 @@
 package io.skep.api.inventory;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -33,25 +33,25 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
 
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(20);
 
-  public record Asked(NodeId node, AgentQuestion question) {}
+  public record NodeQuery(NodeId node, AgentQuestion question) {}
 
   /** An image transfer in progress; {@code done} and {@code total} are in bytes. */
   public record Transfer(PinnedImage image, NodeId from, NodeId to, long done, long total) {}
 
-  private record Batch(List<Asked> all) {}
+  private record Batch(List<NodeQuery> all) {}
 
   private record Answers(List<AgentAnswer> all) {}
 
   private record Transfers(List<Transfer> all) {}
 
   /** Adds the internal routes through which other managers query the leader. */
-  public static void addTo(Router.Builder routes, Gate gate) {
-    routes.post(IMAGES_PATH, gate.onLeader(request -> queryAgents(gate.manager(), request)));
-    routes.post(TRANSFERS_PATH, gate.onLeader(_ -> listTransfers(gate.manager())));
+  public static void addTo(Router.Builder routes, ManagerGate gate) {
+    routes.post(IMAGES_PATH, gate.onLeader(request -> queryAgents(gate.activeSwarm(), request)));
+    routes.post(TRANSFERS_PATH, gate.onLeader(_ -> listTransfers(gate.activeSwarm())));
   }
 
   /** Returns an answer for each query, or an empty list if an older leader lacks the route. */
-  public CompletionStage<List<AgentAnswer>> ask(List<Asked> all) {
+  public CompletionStage<List<AgentAnswer>> ask(List<NodeQuery> all) {
     if (all.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
@@ -85,9 +85,15 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
 
   private static CompletionStage<ApiResponse> listTransfers(ActiveSwarm swarm) {
     List<Transfer> all = new ArrayList<>();
-    for (TransferProgress.Progress line : swarm.progress().transfers()) {
-      if (line.cargo() instanceof ImageCargo(PinnedImage image)) {
-        all.add(new Transfer(image, line.from(), line.to(), line.done(), line.total()));
+    for (TransferProgress.Progress progress : swarm.progress().transfers()) {
+      if (progress.cargo() instanceof ImageCargo(PinnedImage image)) {
+        all.add(
+            new Transfer(
+                image,
+                progress.from(),
+                progress.to(),
+                progress.doneBytes(),
+                progress.totalBytes()));
       }
     }
     return CompletableFuture.completedStage(InternalRequest.response(new Transfers(all)));
@@ -96,16 +102,16 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
   private static CompletionStage<ApiResponse> queryAgents(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     List<CompletableFuture<AgentAnswer>> answers =
-        InternalRequest.read(request, Batch.class).all().stream()
+        InternalRequest.parseBody(request, Batch.class).all().stream()
             .map(
-                asked ->
-                    view.node(asked.node())
+                query ->
+                    view.node(query.node())
                         .map(Versioned::value)
                         .filter(node -> node.release().supports(Feature.IMAGE_SENDING))
                         .map(
                             _ ->
                                 NodeInventories.askAgent(
-                                    swarm, asked.node(), asked.question(), AGENT_TIMEOUT))
+                                    swarm, query.node(), query.question(), AGENT_TIMEOUT))
                         .orElse(
                             CompletableFuture.completedStage(
                                 new AgentAnswer.Unable("it cannot be asked")))

@@ -1,8 +1,8 @@
 package io.skep.api.inventory;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * manager, through the leader, which has the sessions with the nodes' agents. The caller must have
  * authorized its client to see the results.
  */
-public record NodeInventories(Gate gate) {
+public record NodeInventories(ManagerGate gate) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "inventory";
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_RETRIES = 6;
@@ -52,13 +52,13 @@ public record NodeInventories(Gate gate) {
 
   /** Fails with {@link ApiException} if the query is too large or there is no leader. */
   public CompletionStage<Inventories> ask(Principal principal, InventoryQuery query) {
-    if (query.asksNothing()) {
+    if (query.hasNoCriteria()) {
       return CompletableFuture.completedStage(Inventories.NONE);
     }
     if (query.checkSize().isPresent()) {
       return CompletableFuture.failedStage(new ApiException(400, query.checkSize().get()));
     }
-    Set<NodeId> nodes = Set.copyOf(gate.manager().view().current().nodes().keySet());
+    Set<NodeId> nodes = Set.copyOf(gate.activeSwarm().view().current().nodes().keySet());
     return InternalRequest.call(gate, principal, PATH, query, this::askAgents, Answers.class)
         .exceptionally(
             failure -> {
@@ -88,15 +88,15 @@ public record NodeInventories(Gate gate) {
 
   private CompletionStage<ApiResponse> askAgents(ApiRequest request) {
     AgentQuestion question =
-        new AgentQuestion.ReadInventory(InternalRequest.read(request, InventoryQuery.class));
-    SwarmView view = gate.manager().view().current();
+        new AgentQuestion.ReadInventory(InternalRequest.parseBody(request, InventoryQuery.class));
+    SwarmView view = gate.activeSwarm().view().current();
     Map<String, AgentAnswer> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             view.nodes().entrySet().stream()
                 .filter(node -> node.getValue().value().release().supports(Feature.INVENTORY))
                 .map(
                     node ->
-                        askAgent(gate.manager(), node.getKey(), question, AGENT_TIMEOUT)
+                        askAgent(gate.activeSwarm(), node.getKey(), question, AGENT_TIMEOUT)
                             .thenAccept(answer -> answers.put(node.getKey().value(), answer))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))

@@ -58,7 +58,7 @@ public final class DockerMapper {
   /** Reads a service spec, ignoring fields that this API version does not have. */
   public static ServiceSpec serviceSpec(JsonNode node, ApiVersion version) {
     JsonNode normalized = GoShape.normalize(node, ServiceSpec.class);
-    FieldGates.apply(normalized, version);
+    FieldGates.removeNewerFields(normalized, version);
     return convert(normalized, ServiceSpec.class);
   }
 

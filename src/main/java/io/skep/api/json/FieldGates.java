@@ -9,9 +9,9 @@ import java.util.List;
 final class FieldGates {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 
-  private record AddedFields(int minor, List<String> paths) {}
+  private record AddedFields(int sinceApiMinor, List<String> paths) {}
 
-  private static final List<AddedFields> GATES =
+  private static final List<AddedFields> ADDED_FIELDS =
       List.of(
           new AddedFields(
               40,
@@ -47,10 +47,10 @@ final class FieldGates {
 
   private FieldGates() {}
 
-  static void apply(JsonNode spec, ApiVersion version) {
-    for (AddedFields gate : GATES) {
-      if (!version.atLeast(1, gate.minor())) {
-        gate.paths().forEach(path -> remove(spec, List.of(path.split("\\.", -1))));
+  static void removeNewerFields(JsonNode spec, ApiVersion version) {
+    for (AddedFields added : ADDED_FIELDS) {
+      if (!version.atLeast(1, added.sinceApiMinor())) {
+        added.paths().forEach(path -> remove(spec, List.of(path.split("\\.", -1))));
       }
     }
   }

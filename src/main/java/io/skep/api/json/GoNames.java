@@ -104,7 +104,7 @@ final class GoNames {
     return known == null ? "swarm." + record.getSimpleName() : known;
   }
 
-  static String struct(Class<?> record) {
+  static String unqualified(Class<?> record) {
     String name = of(record);
     return name.substring(name.indexOf('.') + 1);
   }

@@ -28,7 +28,7 @@ final class GoShape {
   /** The position of a value in the document, as Go's errors name it. */
   private record Position(String struct, String path) {
     Position field(Class<?> owner, String name) {
-      return new Position(GoNames.struct(owner), path.isEmpty() ? name : path + "." + name);
+      return new Position(GoNames.unqualified(owner), path.isEmpty() ? name : path + "." + name);
     }
   }
 

@@ -26,7 +26,7 @@ public final class GoTime {
   }
 
   /** Formats a time as in log lines: always with nine decimal places. */
-  public static String fixed(Instant time) {
+  public static String formatFixed(Instant time) {
     return seconds(time.getEpochSecond())
         .append('.')
         .append(fraction(time.getNano()))

@@ -22,7 +22,7 @@ public final class JsonResponses {
   private JsonResponses() {}
 
   /** Whether {@link #array(List, Function)} streams this list however small its objects are. */
-  public static boolean isLong(List<?> objects) {
+  public static boolean isStreamed(List<?> objects) {
     return objects.size() > MAX_BUFFERED_OBJECTS;
   }
 
@@ -30,7 +30,7 @@ public final class JsonResponses {
   public static <T> ApiResponse array(List<T> objects, Function<T, byte[]> json) {
     List<byte[]> all = new ArrayList<>();
     for (long bytes = 0;
-        !isLong(objects) && bytes <= MAX_BUFFERED_BYTES;
+        !isStreamed(objects) && bytes <= MAX_BUFFERED_BYTES;
         bytes += all.getLast().length) {
       if (all.size() == objects.size()) {
         return array(all);
@@ -81,6 +81,6 @@ public final class JsonResponses {
 
   private static ApiResponse buffered(byte[] bytes) {
     return new ApiResponse(
-        200, JSON, List.of(), new ApiResponse.Whole(ByteString.fromArrayUnsafe(bytes)));
+        200, JSON, List.of(), new ApiResponse.InMemory(ByteString.fromArrayUnsafe(bytes)));
   }
 }

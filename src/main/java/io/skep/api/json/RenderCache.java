@@ -59,7 +59,7 @@ public final class RenderCache<K extends Comparable<K>, T> {
     return bytes;
   }
 
-  public List<Map.Entry<K, Versioned<T>>> inOrder(Map<K, Versioned<T>> objects) {
+  public List<Map.Entry<K, Versioned<T>>> sortedById(Map<K, Versioned<T>> objects) {
     Sorted<K, T> cached = sorted;
     if (cached != null && isSame(cached.source(), objects)) {
       return cached.entries();

@@ -2,7 +2,7 @@ package io.skep.api.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * volumes and host paths. {@code finish} makes the nodes discard their copy of Docker Swarm's
  * state, after which they cannot go back.
  */
-public record MigrationRoutes(Gate gate) {
+public record MigrationRoutes(ManagerGate gate) {
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
 
   /** The hosts that have each volume or path, and in {@code silent} those that did not respond. */
@@ -44,7 +44,7 @@ public record MigrationRoutes(Gate gate) {
   public void addTo(Router.Builder routes) {
     routes
         // answered by this manager
-        .post("/skep/v1/migration/find-data", gate.localRead(this::find))
+        .post("/skep/v1/migration/find-data", gate.onThisNode(this::find))
         .post("/skep/v1/migration/finish", gate.onLeader(this::finish));
   }
 
@@ -65,7 +65,7 @@ public record MigrationRoutes(Gate gate) {
   }
 
   private Found hostsBySource(List<String> sources, Inventories answers) {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     Map<String, List<String>> hosts = new TreeMap<>();
     sources.forEach(
         source -> hosts.put(source, hostnames(view, answers.nodesWith(source).stream())));
@@ -78,7 +78,7 @@ public record MigrationRoutes(Gate gate) {
   }
 
   private CompletionStage<ApiResponse> finish(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     Map<String, String> unfinished = new ConcurrentSkipListMap<>();
     return CompletableFuture.allOf(

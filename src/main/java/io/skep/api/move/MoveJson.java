@@ -47,7 +47,7 @@ final class MoveJson {
         Json.object()
             .put("id", steps.id().value())
             .put("by", move.by()) // the client that started the move
-            .put("startIndex", steps.entry().createdIndex())
+            .put("startIndex", steps.versionedMove().createdIndex())
             .put("phase", move.phase().apiName())
             .put("part", Math.min(move.part(), move.spec().parts().size() - 1))
             .put("drain", move.spec().drain() != null)

@@ -1,7 +1,7 @@
 package io.skep.api.move;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * The routes that plan and start a move, which transfers local volumes from one node to others; see
  * {@link MovePlan}. They run on the leader, because only it has sessions with the nodes' agents.
  */
-public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
+public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
   /** Long, because a survey (a node's report on its volumes' sizes) takes as long as du. */
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(45);
 
@@ -53,12 +53,12 @@ public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
 
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/move-plan", gate.onLeader(this::plan));
-    Handler start = Mutations.ofObject(gate, EntityKind.NODE, MovePlanRoutes::start);
-    routes.post("/skep/v1/nodes/{id}/moves", gate.onLeader(idempotency.once(start)));
+    Handler start = Mutations.handlerFor(gate, EntityKind.NODE, MovePlanRoutes::start);
+    routes.post("/skep/v1/nodes/{id}/moves", gate.onLeader(idempotency.oncePerKey(start)));
   }
 
   private CompletionStage<ApiResponse> plan(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     MoveRequest moveRequest =
         new MoveRequest(
@@ -89,7 +89,7 @@ public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
                 orHttpError(
                     () -> MoveSelection.toSpec(plan.from(), plan.entries(), moveRequest.drain())))
         .thenApply(MoveCommand.StartMove::new)
-        .thenCompose(start -> swarm.commands().move(id, start, ErrorResponses.meta(request)))
+        .thenCompose(start -> swarm.commands().move(id, start, ErrorResponses.commandMeta(request)))
         .thenApply(
             result -> {
               MoveRoutes.requireDone(result);
@@ -109,13 +109,13 @@ public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
   private static CompletionStage<ComputedPlan> computePlan(
       ActiveSwarm swarm, ApiRequest request, NodeId from, MoveRequest moveRequest) {
     SwarmView view = swarm.view().current();
-    if (!view.allows(Feature.DATA_MOVES)) {
-      throw ErrorResponses.of(Feature.DATA_MOVES.refusal());
+    if (!view.supports(Feature.DATA_MOVES)) {
+      throw ErrorResponses.of(Feature.DATA_MOVES.unsupportedRejection());
     }
     NodeId to = moveRequest.to().isEmpty() ? null : ObjectLookup.node(view, moveRequest.to()).id();
     Supplier<List<DataGroup>> groups =
         () -> moveRequest.selection(view).groupsOn(from, new DisplayNames(view)::node);
-    QueryPools pools = swarm.questions();
+    QueryPools pools = swarm.queryPools();
     return pools
         .submit(
             QueryPools.Kind.PLANS,
@@ -140,7 +140,7 @@ public record MovePlanRoutes(Gate gate, Idempotency idempotency) {
     InventoryQuery query = InventoryQuery.ofSources(plan.paths());
     return queryNodes(
         swarm,
-        plan.candidates().stream().filter(_ -> !query.asksNothing()),
+        plan.candidates().stream().filter(_ -> !query.hasNoCriteria()),
         _ -> new AgentQuestion.ReadInventory(query),
         answer -> answer instanceof AgentAnswer.Found(Inventory found) ? found.paths() : List.of());
   }

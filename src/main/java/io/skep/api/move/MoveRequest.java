@@ -34,7 +34,7 @@ record MoveRequest(String slot, String to, boolean leavePaths, MoveSpec.@Nullabl
     }
     String deadline = body.path("deadline").textValue();
     if (deadline != null) {
-      ErrorResponses.require(DrainDeadline.validate("deadline", deadline));
+      ErrorResponses.throwIfRejected(DrainDeadline.validate("deadline", deadline));
     }
     MoveSpec.Drain drain =
         body.path("drain").asBoolean()

@@ -3,7 +3,7 @@ package io.skep.api.move;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  * The routes that show and cancel moves of local volumes between nodes. They run on the leader,
  * because only the leader knows the progress of transfers.
  */
-public record MoveRoutes(Gate gate) {
+public record MoveRoutes(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
     routes.get("/skep/v1/moves", gate.onLeader(_ -> list()));
     routes.get("/skep/v1/moves/{id}", gate.onLeader(this::show));
@@ -39,21 +39,21 @@ public record MoveRoutes(Gate gate) {
   }
 
   private CompletionStage<ApiResponse> list() {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     ObjectNode body = Json.object();
     ArrayNode moves = body.putArray("moves");
-    view.shared().moves().newest().forEach(id -> moves.add(json(view, id)));
+    view.shared().moves().newestFirst().forEach(id -> moves.add(json(view, id)));
     return CompletableFuture.completedStage(ApiResponse.json(200, body));
   }
 
   private CompletionStage<ApiResponse> show(ApiRequest request) {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     return CompletableFuture.completedStage(
         ApiResponse.json(200, json(view, find(view, request.variable("id")))));
   }
 
   private CompletionStage<ApiResponse> cancel(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     MoveId id = find(view, request.variable("move"));
     NodeId node = ObjectLookup.node(view, request.variable("id")).id();
@@ -63,7 +63,7 @@ public record MoveRoutes(Gate gate) {
     MoveCommand cancel = new MoveCommand.AbandonMove("it was cancelled");
     return swarm
         .commands()
-        .move(id, cancel, ErrorResponses.meta(request))
+        .move(id, cancel, ErrorResponses.commandMeta(request))
         .thenApply(
             result -> {
               requireDone(result);
@@ -81,7 +81,7 @@ public record MoveRoutes(Gate gate) {
   /** Finds the newest move of a service, slot or source node, or else a move by id prefix. */
   private static MoveId find(SwarmView view, String name) {
     Moves moves = view.shared().moves();
-    List<MoveId> all = moves.newest();
+    List<MoveId> all = moves.newestFirst();
     return all.stream()
         .filter(id -> moves.get(id).orElseThrow().value().spec().names().contains(name))
         .findFirst()
@@ -95,9 +95,9 @@ public record MoveRoutes(Gate gate) {
 
   private ObjectNode json(SwarmView view, MoveId id) {
     MoveSteps steps = new MoveSteps(view, id, view.shared().moves().get(id).orElseThrow());
-    TransferProgress progress = gate.manager().progress();
+    TransferProgress progress = gate.activeSwarm().progress();
     // A move transfers its volumes in parts, one at a time; this is the key of the current part.
-    String transferKey = VolumeCargo.destination(steps.partName());
+    String transferKey = VolumeCargo.destination(steps.currentPartName());
     ObjectNode json =
         MoveJson.move(
             steps,
@@ -105,10 +105,12 @@ public record MoveRoutes(Gate gate) {
                 ? why
                 : progress.problem(transferKey));
     progress.transfers().stream()
-        .filter(line -> line.cargo().destination().equals(transferKey))
+        .filter(transfer -> transfer.cargo().destination().equals(transferKey))
         .forEach(
-            line ->
-                json.putObject("progress").put("bytes", line.done()).put("total", line.total()));
+            transfer ->
+                json.putObject("progress")
+                    .put("bytes", transfer.doneBytes())
+                    .put("total", transfer.totalBytes()));
     return json;
   }
 }

@@ -8,7 +8,7 @@ import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.api.gate.ContainerAttachments;
 import io.skep.api.gate.ContainerAttachments.Allocation;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -42,14 +42,14 @@ public final class AttachableContainers {
   private static final String NETWORK_MODE = "/HostConfig/NetworkMode";
   private static final String ENDPOINTS = "/NetworkingConfig/EndpointsConfig";
 
-  private final LocalNetworks local;
+  private final LocalNetworks localNetworks;
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
 
   public AttachableContainers(EngineProxy engineProxy, SwarmLifecycle lifecycle) {
-    this.local = new LocalNetworks(engineProxy);
+    this.localNetworks = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
   }
 
   /** Handles {@code POST /containers/{id}/start}. */
@@ -58,23 +58,23 @@ public final class AttachableContainers {
         .attachments()
         .map(attachments -> attachments.prepareStart(request.variable("id")))
         .orElseGet(() -> CompletableFuture.completedFuture(null))
-        .thenCompose(prepared -> local.forward(request));
+        .thenCompose(prepared -> localNetworks.forward(request));
   }
 
   /** Wraps the handler of {@code POST /containers/create}. */
-  public Handler withSwarmNetworks(Handler creation) {
+  public Handler withSwarmNetworks(Handler createHandler) {
     return request -> {
-      boolean notInSwarm = lifecycle.manager().isEmpty() && !gate.isWorker();
+      boolean notInSwarm = lifecycle.activeSwarm().isEmpty() && !gate.isWorker();
       Set<String> networkNames =
           notInSwarm || request.body().isEmpty() ? Set.of() : networkNames(request.json());
       return networkNames.isEmpty()
-          ? creation.handle(request)
+          ? createHandler.handle(request)
           : missingOnEngine(request, networkNames)
               .thenCompose(
                   swarmNetworks ->
                       swarmNetworks.isEmpty()
-                          ? creation.handle(request)
-                          : new Creation(request, creation).createIn(swarmNetworks));
+                          ? createHandler.handle(request)
+                          : new Creation(request, createHandler).createIn(swarmNetworks));
     };
   }
 
@@ -93,7 +93,7 @@ public final class AttachableContainers {
     for (String name : networkNames) {
       all =
           all.thenCombine(
-              local.find(request, name),
+              localNetworks.find(request, name),
               (list, engineResponse) -> {
                 if (engineResponse.status() == 404) {
                   list.add(name);
@@ -118,14 +118,14 @@ public final class AttachableContainers {
   /** The creation of one container. A random key identifies it, as it has no ID yet. */
   private final class Creation {
     private final ApiRequest request;
-    private final Handler creation;
+    private final Handler createHandler;
     private final ObjectNode container;
-    private final String key = UUID.randomUUID().toString();
+    private final String containerKey = UUID.randomUUID().toString();
     private final List<EngineOverlay> attached = new ArrayList<>();
 
-    Creation(ApiRequest request, Handler creation) {
+    Creation(ApiRequest request, Handler createHandler) {
       this.request = request;
-      this.creation = creation;
+      this.createHandler = createHandler;
       this.container = request.json().deepCopy();
     }
 
@@ -134,7 +134,8 @@ public final class AttachableContainers {
       for (String network : networks) {
         all = all.thenCompose(before -> attach(network));
       }
-      return all.thenCompose(done -> creation.handle(request.withBody(Json.line(withResolver()))))
+      return all.thenCompose(
+              done -> createHandler.handle(request.withBody(Json.line(withResolver()))))
           .thenCompose(this::connectGateway)
           .thenApply(
               response -> {
@@ -158,7 +159,11 @@ public final class AttachableContainers {
       String name = request.query().text("name");
       String hostname = container.path("Hostname").asText("");
       return new AddressRequest(lifecycle, network)
-          .attach(key, name.isEmpty() ? key.substring(0, 12) : name, hostname, endpoint)
+          .attach(
+              containerKey,
+              name.isEmpty() ? containerKey.substring(0, 12) : name,
+              hostname,
+              endpoint)
           .thenApply(Optional::of)
           .exceptionallyCompose(AttachableContainers::ignoreNotFound)
           .thenAccept(
@@ -180,7 +185,7 @@ public final class AttachableContainers {
     private ObjectNode withResolver() {
       if (!attached.isEmpty()) {
         NodeResolver.addTo(container, attached, container.at(ENDPOINTS).size() > attached.size());
-        container.withObjectProperty("Labels").put(TaskLabels.CONTAINER, key);
+        container.withObjectProperty("Labels").put(TaskLabels.STANDALONE_KEY, containerKey);
       }
       return container;
     }
@@ -198,7 +203,7 @@ public final class AttachableContainers {
           .thenApply(done -> created)
           .exceptionallyCompose(
               failure ->
-                  local
+                  localNetworks
                       .removeContainer(request, id)
                       .thenCompose(removed -> CompletableFuture.failedFuture(failure)));
     }
@@ -208,7 +213,7 @@ public final class AttachableContainers {
           .attachments()
           .ifPresent(
               attachments ->
-                  attached.forEach(each -> attachments.detach(key, each.network().id())));
+                  attached.forEach(each -> attachments.detach(containerKey, each.network().id())));
     }
   }
 
@@ -220,7 +225,7 @@ public final class AttachableContainers {
      * @param endpoint may request an address, and aliases, which are hidden from the engine
      */
     CompletionStage<Allocation> attach(
-        String key, String name, String hostname, ObjectNode endpoint) {
+        String containerKey, String name, String hostname, ObjectNode endpoint) {
       ContainerAttachments attachments =
           lifecycle
               .attachments()
@@ -233,7 +238,7 @@ public final class AttachableContainers {
       }
       String requestedIp = endpoint.at("/IPAMConfig/IPv4Address").asText("");
       return attachments
-          .attach(key, name, network, aliases, requestedIp.isEmpty() ? null : requestedIp)
+          .attach(containerKey, name, network, aliases, requestedIp.isEmpty() ? null : requestedIp)
           .thenApply(
               allocation -> {
                 OverlayAttachment attachment = allocation.attachment();

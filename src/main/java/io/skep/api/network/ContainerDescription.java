@@ -107,11 +107,11 @@ final class ContainerDescription {
         container.has("Config") ? container.at("/Config/Labels") : container.path("Labels");
     List<String> dns = container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
     // the name servers that Skep 0.2.0 gave to containers of internal networks
-    Set<String> oldAddresses =
+    Set<String> legacyDnsAddresses =
         backingNetworks.stream()
-            .flatMap(each -> each.oldAddresses().stream())
+            .flatMap(each -> each.legacyDnsAddresses().stream())
             .collect(Collectors.toSet());
-    if (!NodeResolver.addressOf(labels, dns, oldAddresses).isEmpty()) {
+    if (!NodeResolver.addressOf(labels, dns, legacyDnsAddresses).isEmpty()) {
       ObjectNode host = container.withObjectProperty("HostConfig");
       List<String> userServers = NodeResolver.userServers(labels);
       userServers.stream().map(StrictFields::displayedServer).forEach(host.putArray("Dns")::add);
@@ -120,7 +120,7 @@ final class ContainerDescription {
       }
     }
     if (labels instanceof ObjectNode labelsObject) {
-      labelsObject.remove(TaskLabels.RESOLVER);
+      labelsObject.remove(TaskLabels.DNS_SERVER);
     }
   }
 }

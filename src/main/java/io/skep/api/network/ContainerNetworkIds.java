@@ -33,7 +33,7 @@ public final class ContainerNetworkIds {
     this.lifecycle = lifecycle;
   }
 
-  public Handler inspection() {
+  public Handler inspectHandler() {
     return translating(local::forward);
   }
 

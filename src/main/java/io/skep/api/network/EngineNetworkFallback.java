@@ -1,6 +1,6 @@
 package io.skep.api.network;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * Serves requests for networks while the swarm's state is not available. Docker Engine's own
  * networks can still be inspected; lists, and requests for other networks, fail.
  */
-record EngineNetworkFallback(Gate gate, LocalNetworks local) {
+record EngineNetworkFallback(ManagerGate gate, LocalNetworks local) {
   /** Wraps a handler that needs the swarm's state, and falls back to the engine without it. */
-  Handler orLocal(Handler handler) {
+  Handler orEngine(Handler handler) {
     return request ->
-        isLocal(request)
+        asksOnlyForLocal(request)
             ? handler.handle(request)
             : gate.upToDate(request)
                 .handle((ignored, failure) -> respond(handler, request, failure))
@@ -47,7 +47,7 @@ record EngineNetworkFallback(Gate gate, LocalNetworks local) {
     return !request.path().equals("/networks");
   }
 
-  private static boolean isLocal(ApiRequest request) {
+  private static boolean asksOnlyForLocal(ApiRequest request) {
     return isSingleNetwork(request)
         ? request.query().text("scope").equals("local")
         // 400: the status if malformed

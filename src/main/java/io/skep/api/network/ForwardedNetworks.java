@@ -1,6 +1,6 @@
 package io.skep.api.network;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Router;
 import io.skep.api.json.DockerMapper;
@@ -13,7 +13,7 @@ public final class ForwardedNetworks {
 
   public static void add(Router.Builder routes, EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     NetworkRoutes networks = new NetworkRoutes(engineProxy, lifecycle);
-    Gate gate = new Gate(lifecycle);
+    ManagerGate gate = new ManagerGate(lifecycle);
     routes
         .post(
             "/networks/create",
@@ -21,6 +21,6 @@ public final class ForwardedNetworks {
                 request ->
                     networks.create(
                         request, DockerMapper.read(request.json(), NetworkRequest.class))))
-        .delete("/networks/{id}", networks.removal());
+        .delete("/networks/{id}", networks.removeHandler());
   }
 }

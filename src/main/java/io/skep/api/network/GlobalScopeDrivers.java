@@ -39,7 +39,7 @@ record GlobalScopeDrivers(LocalNetworks local) {
     if (id.isEmpty() || driver.isEmpty() || NetworkSpecs.isBuiltIn(driver)) {
       return CompletableFuture.completedFuture(
           created.status() >= SERVER_ERROR
-              && created.body() instanceof ApiResponse.Whole whole
+              && created.body() instanceof ApiResponse.InMemory whole
               && whole.bytes().utf8String().contains(NOT_A_MANAGER_MESSAGE));
     }
     return local

@@ -31,7 +31,7 @@ public final class MissingNetworks {
   }
 
   /** Wraps a handler so that a network missing from the swarm is looked up on the local engine. */
-  public Handler explaining(Handler handler) {
+  public Handler withExplanation(Handler handler) {
     return request ->
         invoke(handler, request)
             .handle((response, failure) -> explain(request, response, failure))
@@ -76,7 +76,7 @@ public final class MissingNetworks {
   }
 
   private static String text(ApiResponse response, String field) {
-    if (!(response.body() instanceof ApiResponse.Whole whole)) {
+    if (!(response.body() instanceof ApiResponse.InMemory whole)) {
       return "";
     }
     try {

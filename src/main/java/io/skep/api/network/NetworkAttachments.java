@@ -34,15 +34,15 @@ final class NetworkAttachments {
   /** How long a request waits for the managers to release an address. */
   private static final long RELEASE_TIMEOUT_SECONDS = 3;
 
-  private final LocalNetworks local;
+  private final LocalNetworks localNetworks;
   private final SwarmLifecycle lifecycle;
   private final Function<String, Optional<Network>> findSwarmNetwork;
 
   NetworkAttachments(
-      LocalNetworks local,
+      LocalNetworks localNetworks,
       SwarmLifecycle lifecycle,
       Function<String, Optional<Network>> findSwarmNetwork) {
-    this.local = local;
+    this.localNetworks = localNetworks;
     this.lifecycle = lifecycle;
     this.findSwarmNetwork = findSwarmNetwork;
   }
@@ -60,28 +60,28 @@ final class NetworkAttachments {
    * The container of a request.
    *
    * @param key identifies it to the managers; its id unless it was created in a swarm network
-   * @param findSwarmNetwork by the names of their networks on the engine
+   * @param endpoints by the names of their networks on the engine
    * @param endpointsFixed whether it runs or belongs to a task, so that its endpoints cannot change
    */
   private record Target(
-      String id, String name, String key, JsonNode findSwarmNetwork, boolean endpointsFixed) {}
+      String id, String name, String key, JsonNode endpoints, boolean endpointsFixed) {}
 
   CompletionStage<ApiResponse> connect(ApiRequest request) {
     String nameOrId = request.variable("id");
-    return local
+    return localNetworks
         .find(request, nameOrId)
         .thenCompose(
             engineResponse ->
                 engineResponse.status() == 404 && mayBeSwarmNetwork(nameOrId)
                     ? inspectContainer(request)
                         .thenCompose(target -> connect(request, nameOrId, target))
-                    : local.forward(request))
+                    : localNetworks.forward(request))
         .thenCompose(response -> syncGateway(request, response));
   }
 
   /** Whether this may be a swarm network. A worker cannot tell, so its managers must decide. */
   private boolean mayBeSwarmNetwork(String nameOrId) {
-    return lifecycle.manager().isPresent()
+    return lifecycle.activeSwarm().isPresent()
         ? findSwarmNetwork.apply(nameOrId).isPresent()
         : lifecycle.attachments().isPresent();
   }
@@ -89,7 +89,7 @@ final class NetworkAttachments {
   private CompletionStage<Target> inspectContainer(ApiRequest request) {
     JsonContentType.require(request);
     String containerName = DockerMapper.read(request.json(), Attachment.class).requireContainer();
-    return local
+    return localNetworks
         .inspectContainer(request, containerName)
         .thenApply(
             found -> {
@@ -102,7 +102,7 @@ final class NetworkAttachments {
               return new Target(
                   id,
                   container.path("Name").asText().replaceFirst("^/", ""),
-                  labels.path(TaskLabels.CONTAINER).asText(id),
+                  labels.path(TaskLabels.STANDALONE_KEY).asText(id),
                   container.at("/NetworkSettings/Networks"),
                   container.at("/State/Running").asBoolean() || labels.has(TaskLabels.TASK_ID));
             });
@@ -114,13 +114,11 @@ final class NetworkAttachments {
         request.json().path("EndpointConfig") instanceof ObjectNode given
             ? given.deepCopy()
             : Json.object();
-    return local
+    return localNetworks
         .findBacking(request, nameOrId)
         .thenCompose(
             backing ->
-                backing
-                        .filter(existing -> target.findSwarmNetwork().has(existing.name()))
-                        .isPresent()
+                backing.filter(existing -> target.endpoints().has(existing.name())).isPresent()
                     ? reconnect(request, backing.get(), target, endpoint)
                     : attach(request, nameOrId, target, endpoint));
   }
@@ -137,7 +135,7 @@ final class NetworkAttachments {
     }
     ContainerAttachments attachments =
         lifecycle.attachments().orElseThrow(() -> notFound(backing.swarmName()));
-    ObjectNode old = ContainerDescription.settings(target.findSwarmNetwork().path(backing.name()));
+    ObjectNode old = ContainerDescription.settings(target.endpoints().path(backing.name()));
     Supplier<CompletionStage<?>> restore =
         () -> attach(request, backing.swarmId(), target, old).handle((response, failure) -> true);
     // Detach at the managers first, so that nothing changes if they are unreachable.
@@ -146,7 +144,7 @@ final class NetworkAttachments {
         .thenCompose(done -> attachments.detach(target.key(), backing.swarmId()))
         .thenCompose(
             done ->
-                local.disconnect(
+                localNetworks.disconnect(
                     request, backing.name(), Json.object().put("Container", target.id())))
         .thenCompose(
             disconnected ->
@@ -168,7 +166,7 @@ final class NetworkAttachments {
         .attach(target.id(), target.name(), "", endpoint)
         .thenCompose(
             allocation ->
-                local
+                localNetworks
                     .connect(request, allocation.overlay().name(), target.id(), endpoint)
                     .thenCompose(
                         response ->
@@ -216,7 +214,7 @@ final class NetworkAttachments {
                             .thenCompose(it -> disconnect(request, backing.get(), it))
                     : findSwarmNetwork.apply(nameOrId).isPresent()
                         ? inspectContainer(request).thenApply(existing -> notConnected(nameOrId))
-                        : local.forward(request))
+                        : localNetworks.forward(request))
         .thenCompose(response -> syncGateway(request, response));
   }
 
@@ -226,7 +224,7 @@ final class NetworkAttachments {
    */
   private CompletionStage<Optional<Backing>> findBackingNetwork(
       ApiRequest request, String nameOrId) {
-    return local
+    return localNetworks
         .listBacking(request)
         .thenCompose(
             all ->
@@ -234,16 +232,17 @@ final class NetworkAttachments {
                     .filter(
                         each -> each.swarmName().equals(nameOrId) && !each.name().equals(nameOrId))
                     .findFirst()
-                    .map(sameName -> ifConnected(request, sameName))
-                    .orElseGet(() -> local.findBacking(request, nameOrId)));
+                    .map(sameName -> backingIfConnected(request, sameName))
+                    .orElseGet(() -> localNetworks.findBacking(request, nameOrId)));
   }
 
-  private CompletionStage<Optional<Backing>> ifConnected(ApiRequest request, Backing backing) {
+  private CompletionStage<Optional<Backing>> backingIfConnected(
+      ApiRequest request, Backing backing) {
     return inspectContainer(request)
         .handle(
             (target, unknown) ->
                 Optional.of(backing)
-                    .filter(it -> target != null && target.findSwarmNetwork().has(it.name())));
+                    .filter(it -> target != null && target.endpoints().has(it.name())));
   }
 
   /** After a successful change, connects or disconnects the gateway network as needed. */
@@ -267,7 +266,7 @@ final class NetworkAttachments {
             target ->
                 target.isPresent()
                     ? disconnect(request, backing, target.get())
-                    : local.disconnect(request, backing.name(), request.json()));
+                    : localNetworks.disconnect(request, backing.name(), request.json()));
   }
 
   private static ApiResponse notConnected(String network) {
@@ -280,7 +279,7 @@ final class NetworkAttachments {
 
   private CompletionStage<ApiResponse> disconnect(
       ApiRequest request, Backing backing, Target target) {
-    return local
+    return localNetworks
         .disconnect(request, backing.name(), request.json())
         .thenCompose(
             response ->

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /** Applies the {@code filters} parameter of list and prune requests to the swarm's networks. */
 record NetworkFilter(FilterSet filters) {
-  boolean passes(NetworkId id, Network network) {
+  boolean matches(NetworkId id, Network network) {
     NetworkSpec spec = network.spec();
     return contains("id", id.value())
         && contains("name", network.name())
@@ -18,11 +18,11 @@ record NetworkFilter(FilterSet filters) {
         && filters.matchesExactly("scope", () -> "swarm")
         && filters.matchesExactly("type", () -> "custom")
         && matchesLabels("label", spec)
-        && passesDangling();
+        && matchesDangling();
   }
 
   /** For Docker, all swarm networks except predefined ones are dangling, even if in use. */
-  private boolean passesDangling() {
+  private boolean matchesDangling() {
     List<String> values = filters.of("dangling");
     return values.isEmpty()
         || values.getFirst().equals("1")
@@ -30,7 +30,7 @@ record NetworkFilter(FilterSet filters) {
   }
 
   /** Whether a prune request with these filters may remove the network. */
-  boolean prunes(NetworkSpec spec) {
+  boolean allowsPruning(NetworkSpec spec) {
     boolean excluded = filters.has("label!") && matchesLabels("label!", spec);
     return matchesLabels("label", spec) && !excluded && !filters.has("until");
   }

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkJson {
   private NetworkJson() {}
 
-  static JsonNode listed(
+  static JsonNode forList(
       NetworkId id, Network network, AddressAllocations addresses, ApiVersion version) {
     return DockerMapper.parse(render(id, network, addresses, version, false));
   }
 
   /** Encodes a single network. Since API 1.52 this includes the number of addresses in use. */
-  static byte[] inspected(
+  static byte[] forInspect(
       NetworkId id, Network network, AddressAllocations addresses, ApiVersion version) {
     return render(id, network, addresses, version, version.atLeast(1, 52));
   }
@@ -77,7 +77,7 @@ public final class NetworkJson {
       ApiVersion version)
       throws IOException {
     NetworkSpec spec = network.spec();
-    boolean nodeLocal = !spec.spansSwarm();
+    boolean nodeLocal = !spec.usesOverlayDriver();
     json.writeStringField("Name", network.name());
     json.writeStringField("Id", id.value());
     json.writeStringField("Created", GoTime.format(network.createdAt()));
@@ -109,10 +109,10 @@ public final class NetworkJson {
       JsonGenerator json, NetworkSpec spec, @Nullable NetworkAddresses allocated, boolean nodeLocal)
       throws IOException {
     List<IpamPool> pools = poolsToShow(spec, allocated, nodeLocal);
-    boolean any = pools != null && !pools.isEmpty();
+    boolean hasPools = pools != null && !pools.isEmpty();
     json.writeObjectFieldStart("IPAM");
     json.writeStringField(
-        "Driver", any ? Objects.requireNonNullElse(spec.ipamDriver(), "default") : "");
+        "Driver", hasPools ? Objects.requireNonNullElse(spec.ipamDriver(), "default") : "");
     json.writeObjectField("Options", allocated == null ? spec.ipamOptions() : ipamOptions(spec));
     json.writeObjectField(
         "Config", pools == null ? null : pools.stream().map(IpamPool::normalized).toList());

@@ -62,11 +62,11 @@ final class NetworkList implements Handler {
           .ifPresentOrElse(
               id -> backingBySwarmId.put(id, BackingNetworkJson.forClient(each)),
               () -> engineOnly.add(BackingNetworkJson.forClient(each)));
-      backingBySwarmId.remove(NetworkEngine.MESH);
+      backingBySwarmId.remove(NetworkEngine.MESH_NETWORK_ID);
     }
     ArrayNode all = JsonNodeFactory.instance.arrayNode();
     lifecycle
-        .manager()
+        .activeSwarm()
         .map(swarm -> swarm.view().current().shared())
         .ifPresentOrElse(
             shared -> addSwarmNetworks(all, shared, filter, backingBySwarmId, request),
@@ -96,13 +96,13 @@ final class NetworkList implements Handler {
     shared.networks().entrySet().stream()
         .filter(each -> !each.getValue().value().spec().predefined())
         .filter(each -> request.canRead(Kind.NETWORK, each.getValue().value().spec().labels()))
-        .filter(each -> filter.passes(each.getKey(), each.getValue().value()))
+        .filter(each -> filter.matches(each.getKey(), each.getValue().value()))
         .map(
             each -> {
-              boolean isOverlay = each.getValue().value().spec().spansSwarm();
+              boolean isOverlay = each.getValue().value().spec().usesOverlayDriver();
               JsonNode backing = isOverlay ? null : backingBySwarmId.get(each.getKey().value());
               return backing == null
-                  ? NetworkJson.listed(
+                  ? NetworkJson.forList(
                       each.getKey(), each.getValue().value(), shared.addresses(), request.version())
                   : backing;
             })

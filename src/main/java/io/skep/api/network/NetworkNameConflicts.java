@@ -37,7 +37,7 @@ final class NetworkNameConflicts {
 
   private static boolean isNamed(ApiResponse engineResponse, String name) {
     if (engineResponse.status() != 200
-        || !(engineResponse.body() instanceof ApiResponse.Whole whole)) {
+        || !(engineResponse.body() instanceof ApiResponse.InMemory whole)) {
       return false;
     }
     try {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -35,12 +35,12 @@ import java.util.concurrent.CompletionStage;
 final class NetworkPruning implements Handler {
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
 
   NetworkPruning(LocalNetworks local, SwarmLifecycle lifecycle) {
     this.local = local;
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
   }
 
   /** Prunes the engine's networks first, then those of the swarm that no service uses. */
@@ -51,7 +51,7 @@ final class NetworkPruning implements Handler {
         .prune(request)
         .thenCompose(
             engineResponse ->
-                engineResponse.status() != 200 || lifecycle.manager().isEmpty()
+                engineResponse.status() != 200 || lifecycle.activeSwarm().isEmpty()
                     ? CompletableFuture.completedFuture(engineResponse)
                     : gate.onLeader(leaderRequest -> pruneSwarmNetworks(leaderRequest, filters))
                         .handle(request)
@@ -59,12 +59,12 @@ final class NetworkPruning implements Handler {
   }
 
   private CompletionStage<ApiResponse> pruneSwarmNetworks(ApiRequest request, FilterSet filters) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     List<CompletableFuture<Optional<String>>> removals = new ArrayList<>();
     for (Map.Entry<NetworkId, Versioned<Network>> each : view.shared().networks().entrySet()) {
       NetworkSpec spec = each.getValue().value().spec();
-      if (spec.predefined() || spec.ingress() || !new NetworkFilter(filters).prunes(spec)) {
+      if (spec.predefined() || spec.ingress() || !new NetworkFilter(filters).allowsPruning(spec)) {
         continue;
       }
       boolean used =
@@ -75,7 +75,7 @@ final class NetworkPruning implements Handler {
         removals.add(
             swarm
                 .commands()
-                .network(each.getKey(), new RemoveNetwork(), ErrorResponses.meta(request))
+                .network(each.getKey(), new RemoveNetwork(), ErrorResponses.commandMeta(request))
                 .thenApply(
                     commandResult ->
                         Optional.ofNullable(spec.name())
@@ -101,7 +101,7 @@ final class NetworkPruning implements Handler {
     ArrayNode names = JsonNodeFactory.instance.arrayNode();
     for (ApiResponse each : List.of(swarmResponse, engineResponse)) {
       try {
-        JsonNode tree = Json.tree(((ApiResponse.Whole) each.body()).bytes());
+        JsonNode tree = Json.tree(((ApiResponse.InMemory) each.body()).bytes());
         tree.path("NetworksDeleted").forEach(names::add);
       } catch (IOException e) {
         throw new ApiException(502, "the engine's answer is no JSON: " + e.getMessage());

@@ -33,15 +33,15 @@ record NetworkRemoval(ActiveSwarm swarm, NetworkId id) {
 
   private CompletionStage<Void> awaitNoContainers(int polls) {
     Versioned<Network> network = swarm.view().current().shared().networks().get(id);
-    List<ContainerEndpoint> users =
+    List<ContainerEndpoint> containers =
         network == null
             ? List.of()
             : network.value().containers().values().stream()
                 .filter(ContainerEndpoint::mayRun)
                 .toList();
     // observed() is null until the node has first reported the container.
-    boolean onlyNew = users.stream().allMatch(user -> user.observed() == null);
-    return users.isEmpty() || polls >= (onlyNew ? MAX_POLLS_FOR_NEW : MAX_POLLS_FOR_RUNNING)
+    boolean onlyNew = containers.stream().allMatch(container -> container.observed() == null);
+    return containers.isEmpty() || polls >= (onlyNew ? MAX_POLLS_FOR_NEW : MAX_POLLS_FOR_RUNNING)
         ? CompletableFuture.allOf()
         : CompletableFuture.runAsync(() -> {}, POLL_DELAY)
             .thenCompose(waited -> awaitNoContainers(polls + 1));

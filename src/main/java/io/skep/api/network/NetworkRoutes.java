@@ -2,8 +2,8 @@ package io.skep.api.network;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.LocalNodeState;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.gate.ViewHandler;
 import io.skep.api.http.ApiException;
@@ -50,13 +50,13 @@ public final class NetworkRoutes {
 
   private final LocalNetworks local;
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final NetworkNameConflicts nameConflicts;
 
   NetworkRoutes(EngineProxy engineProxy, SwarmLifecycle lifecycle) {
     this.local = new LocalNetworks(engineProxy);
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
     this.nameConflicts = new NetworkNameConflicts(local);
   }
 
@@ -68,24 +68,24 @@ public final class NetworkRoutes {
     EngineNetworkFallback fallback = new EngineNetworkFallback(networks.gate, networks.local);
     NetworkList list = new NetworkList(networks.local, lifecycle);
     routes
-        .get("/networks", networks.withAsOf(list::listPast, fallback.orLocal(list)))
+        .get("/networks", networks.withAsOf(list::listPast, fallback.orEngine(list)))
         .post("/networks/create", networks::create)
         .post("/networks/prune", new NetworkPruning(networks.local, lifecycle))
         .get(
             "/networks/{id}",
-            networks.withAsOf(NetworkRoutes::inspectPast, fallback.orLocal(networks::inspect)))
-        .delete("/networks/{id}", fallback.orLocal(networks::remove))
-        .post("/networks/{id}/connect", fallback.orLocal(attachments::connect))
-        .post("/networks/{id}/disconnect", fallback.orLocal(attachments::disconnect));
+            networks.withAsOf(NetworkRoutes::inspectPast, fallback.orEngine(networks::inspect)))
+        .delete("/networks/{id}", fallback.orEngine(networks::remove))
+        .post("/networks/{id}/connect", fallback.orEngine(attachments::connect))
+        .post("/networks/{id}/disconnect", fallback.orEngine(attachments::disconnect));
   }
 
   private Optional<ActiveSwarm> swarm() {
-    return lifecycle.manager();
+    return lifecycle.activeSwarm();
   }
 
   /** Serves {@link AsOf} requests with swarm networks only, since engines keep no history. */
   private Handler withAsOf(ViewHandler past, Handler current) {
-    Handler ofView = LimitedReads.reading(gate, gate.ofView(past));
+    Handler ofView = LimitedReads.filteredRead(gate, gate.withView(past));
     return request ->
         AsOf.of(request.query(), request.headers()).isPresent()
             ? ofView.handle(request)
@@ -100,7 +100,7 @@ public final class NetworkRoutes {
         findExact(view, nameOrId, true).orElseGet(() -> find(view, nameOrId));
     ApiResponse description = describe(request, found, view);
     return CompletableFuture.completedFuture(
-        found.value().spec().spansSwarm()
+        found.value().spec().usesOverlayDriver()
             ? withOverlayDetails(request, description, found, view, Optional.empty())
             : description);
   }
@@ -166,7 +166,7 @@ public final class NetworkRoutes {
         .inspectBacking(request, found.value().name(), found.id().value())
         .thenApply(
             backing ->
-                spec.spansSwarm()
+                spec.usesOverlayDriver()
                     ? withOverlayDetails(request, base, found, view, backing)
                     : backing.orElse(base));
   }
@@ -204,7 +204,7 @@ public final class NetworkRoutes {
   private static ApiResponse describe(
       ApiRequest request, Found<NetworkId, Network> found, SwarmView view) {
     return JsonResponses.one(
-        NetworkJson.inspected(
+        NetworkJson.forInspect(
             found.id(), found.value(), view.shared().addresses(), request.version()));
   }
 
@@ -282,12 +282,12 @@ public final class NetworkRoutes {
       @com.fasterxml.jackson.annotation.JsonProperty("Warning") String warning) {}
 
   CompletionStage<ApiResponse> create(ApiRequest request, NetworkRequest sent) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     NetworkSpec spec = sent.spec();
     boolean checkDuplicate =
         sent.checkDuplicate() || NetworkCreation.enforcesUniqueNames(request.version());
     String name = spec.name() == null ? "" : spec.name();
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.NETWORK,
@@ -302,7 +302,7 @@ public final class NetworkRoutes {
           if (sent.asksForLocalOverlay()) {
             throw new ApiException(403, "cannot downgrade network scope for overlay networks");
           }
-          ErrorResponses.require(NetworkSpecs.validate(spec));
+          ErrorResponses.throwIfRejected(NetworkSpecs.validate(spec));
           NetworkId id = new NetworkId(swarm.ids().next());
           return local
               .find(request, name)
@@ -313,7 +313,7 @@ public final class NetworkRoutes {
                     }
                     return swarm
                         .commands()
-                        .network(id, new CreateNetwork(spec), ErrorResponses.meta(request));
+                        .network(id, new CreateNetwork(spec), ErrorResponses.commandMeta(request));
                   })
               .thenApply(
                   commandResult -> {
@@ -334,12 +334,12 @@ public final class NetworkRoutes {
           .thenCompose(
               backing -> {
                 if (backing.isPresent() && gate.isWorker()) {
-                  gate.manager(); // Throws Swarm's error: only managers may remove it.
+                  gate.activeSwarm(); // Throws Swarm's error: only managers may remove it.
                 }
                 return local.forward(request);
               });
     }
-    Handler removeOnLeader = removal();
+    Handler removeOnLeader = removeHandler();
     Optional<Found<NetworkId, Network>> exact = findExact(view.get(), nameOrId, false);
     if (exact.isPresent()) {
       String message = "network " + nameOrId + " is ambiguous (2 matches found based on name)";
@@ -361,16 +361,16 @@ public final class NetworkRoutes {
         .anyMatch(each -> each.getKey().value().startsWith(nameOrId));
   }
 
-  Handler removal() {
+  Handler removeHandler() {
     return gate.onLeader(
-        Mutations.ofObject(gate, EntityKind.NETWORK, NetworkRoutes::removeSwarmNetwork));
+        Mutations.handlerFor(gate, EntityKind.NETWORK, NetworkRoutes::removeSwarmNetwork));
   }
 
   private static CompletionStage<ApiResponse> removeSwarmNetwork(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     NetworkId id = find(swarm.view().current(), nameOrId).id();
     return new NetworkRemoval(swarm, id)
-        .run(ErrorResponses.meta(request))
+        .run(ErrorResponses.commandMeta(request))
         .thenApply(
             commandResult -> {
               ErrorResponses.requireRemoved(

@@ -2,7 +2,7 @@ package io.skep.api.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.skep.api.gate.NodeMove;
+import io.skep.api.gate.AddressChange;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -34,8 +34,8 @@ public final class AddressRoutes {
 
   private CompletionStage<ApiResponse> changeAddresses(ApiRequest request) {
     JsonNode body = request.json();
-    NodeMove move =
-        new NodeMove(
+    AddressChange move =
+        new AddressChange(
             optionalText(body, "address"),
             optionalText(body, "dataPathAddress"),
             parseManagers(body));
@@ -43,7 +43,7 @@ public final class AddressRoutes {
       throw new ApiException(400, "address: missing (expected: an IP address or an interface)");
     }
     return lifecycle
-        .move(move, ErrorResponses.meta(request))
+        .changeAddresses(move, ErrorResponses.commandMeta(request))
         .thenApply(
             moved ->
                 ApiResponse.json(

@@ -3,7 +3,7 @@ package io.skep.api.node;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -32,19 +32,19 @@ import java.util.Optional;
  * response, {@code deadlineAfter} is in seconds, {@code moves} are task starts and stops, and
  * {@code leavesData} and {@code withData} list services that would leave local volumes behind.
  */
-public record DrainPlanRoutes(Gate gate) {
+public record DrainPlanRoutes(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/nodes/{id}/drain-plan",
         gate.consistentRead(
             request ->
-                gate.manager()
-                    .questions()
+                gate.activeSwarm()
+                    .queryPools()
                     .submit(QueryPools.Kind.PLANS, request, () -> plan(request))));
   }
 
   private ApiResponse plan(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     NodeId node = ObjectLookup.node(view, request.variable("id")).id();
     ObjectNode json =
@@ -54,8 +54,9 @@ public record DrainPlanRoutes(Gate gate) {
             .put("viewIndex", view.index());
     ArrayNode services = json.putArray("services");
     Optional<String> deadline = request.query().value("deadline");
-    ErrorResponses.require(deadline.flatMap(text -> DrainDeadline.validate("deadline", text)));
-    Meta meta = ErrorResponses.meta(request);
+    ErrorResponses.throwIfRejected(
+        deadline.flatMap(text -> DrainDeadline.validate("deadline", text)));
+    Meta meta = ErrorResponses.commandMeta(request);
     DrainForecast forecast =
         DrainForecast.of(
             view,
@@ -63,7 +64,7 @@ public record DrainPlanRoutes(Gate gate) {
             deadline.orElse(null),
             meta,
             () -> new TaskId(swarm.ids().next()),
-            swarm.questions().planBudget(request));
+            swarm.queryPools().planBudget(request));
     forecast
         .drain()
         .finiteDeadline()
@@ -79,7 +80,7 @@ public record DrainPlanRoutes(Gate gate) {
               for (int i = 0; i < outcome.actions().size(); i++) {
                 Forecast.Action move = outcome.actions().get(i);
                 if (node.equals(move.node())
-                    && forecast.drain().isOverdue(meta.time().plus(move.after()))) {
+                    && forecast.drain().isOverdue(meta.time().plus(move.delay()))) {
                   effects
                       .withObject("/moves/" + i)
                       .put("warning", "stays until the deadline stops it");
@@ -93,7 +94,7 @@ public record DrainPlanRoutes(Gate gate) {
               services.add(
                   effects
                       .put("goesDown", forecast.causesOutage(id, meta.time()))
-                      .put("staysWithData", forecast.staysWithData(id)));
+                      .put("staysWithData", forecast.waitsForDataNode(id)));
             });
     List<DrainConflict> conflicts = DrainConflict.of(view, node);
     List<String> statefulInDeployments =

@@ -2,7 +2,7 @@ package io.skep.api.node;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -18,23 +18,23 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** {@code GET /skep/v1/nodes/{id}/drain}: reports the progress of a node's drain, per task. */
-public record DrainRoutes(Gate gate) {
+public record DrainRoutes(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/nodes/{id}/drain",
         gate.consistentRead(
             request ->
-                gate.manager()
-                    .questions()
+                gate.activeSwarm()
+                    .queryPools()
                     .submit(QueryPools.Kind.PLANS, request, () -> progress(request))));
   }
 
   private ApiResponse progress(ApiRequest request) {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     NodeId node = ObjectLookup.node(view, request.variable("id")).id();
     DisplayNames names = new DisplayNames(view);
     Optional<DrainProgress> found =
-        DrainProgress.of(view, node, ErrorResponses.meta(request).time());
+        DrainProgress.of(view, node, ErrorResponses.commandMeta(request).time());
     ObjectNode json =
         Json.object()
             .put("node", node.value())
@@ -52,18 +52,18 @@ public record DrainRoutes(Gate gate) {
     return ApiResponse.json(200, json);
   }
 
-  private static ObjectNode toJson(DrainProgress.Departure departure, DisplayNames names) {
+  private static ObjectNode toJson(DrainProgress.TaskProgress task, DisplayNames names) {
     ObjectNode json =
         Json.object()
-            .put("task", departure.id().value())
-            .put("service", departure.task().serviceName())
-            .put("slot", departure.task().slot())
-            .put("phase", departure.phase().name().toLowerCase(Locale.ROOT))
-            .put("reason", departure.reason())
-            .put("overdue", departure.overdue()) // Still on the node at the drain's deadline.
+            .put("task", task.id().value())
+            .put("service", task.task().serviceName())
+            .put("slot", task.task().slot())
+            .put("phase", task.phase().name().toLowerCase(Locale.ROOT))
+            .put("reason", task.reason())
+            .put("overdue", task.overdue()) // Still on the node at the drain's deadline.
             // Running, and cannot be replaced before the deadline.
-            .put("stays", departure.stays());
-    Optional.ofNullable(departure.to()).ifPresent(to -> json.put("to", names.node(to)));
+            .put("stays", task.stays());
+    Optional.ofNullable(task.to()).ifPresent(to -> json.put("to", names.node(to)));
     return json;
   }
 }

@@ -27,8 +27,8 @@ final class NodeJson {
         json,
         id.value(),
         entry.index(),
-        entry.unshiftedCreatedAt(node.createdAt()),
-        entry.unshiftedUpdatedAt(node.updatedAt()));
+        entry.wallClockCreatedAt(node.createdAt()),
+        entry.wallClockUpdatedAt(node.updatedAt()));
     json.writeObjectField("Spec", node.spec());
     json.writeFieldName("Description");
     if (node.description() == null) {

@@ -3,7 +3,7 @@ package io.skep.api.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -57,19 +57,19 @@ public final class NodeRoutes {
       Stream.concat(ROLES.stream(), AVAILABILITIES.stream()).collect(Collectors.toSet());
   private static final Set<String> MEMBERSHIPS = Set.of("accepted", "pending");
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final RenderCache<NodeId, Node> cache = new RenderCache<>(NodeJson::render);
 
-  public NodeRoutes(Gate gate) {
+  public NodeRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/nodes", gate.ofView(this::list))
-        .get("/nodes/{id}", gate.ofView(this::inspect))
+        .get("/nodes", gate.withView(this::list))
+        .get("/nodes/{id}", gate.withView(this::inspect))
         .post("/nodes/{id}/update", this::update)
-        .delete("/nodes/{id}", Mutations.ofObject(gate, EntityKind.NODE, NodeRoutes::remove));
+        .delete("/nodes/{id}", Mutations.handlerFor(gate, EntityKind.NODE, NodeRoutes::remove));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
@@ -80,7 +80,7 @@ public final class NodeRoutes {
     requireValidFilter(filters, "role", ROLES);
     requireValidFilter(filters, "membership", MEMBERSHIPS);
     List<byte[]> nodes = new ArrayList<>();
-    for (Map.Entry<NodeId, Versioned<Node>> each : cache.inOrder(view.nodes())) {
+    for (Map.Entry<NodeId, Versioned<Node>> each : cache.sortedById(view.nodes())) {
       Node node = each.getValue().value();
       if (request.canRead(Kind.NODE, node.spec().labels())
           && matchesFilters(filters, each.getKey(), node)) {
@@ -143,9 +143,9 @@ public final class NodeRoutes {
   private CompletionStage<ApiResponse> update(ApiRequest request) {
     NodeSpec spec = parseSpec(request.json());
     long version = Versions.parse(request, "node");
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String nameOrId = request.variable("id");
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.NODE,
@@ -160,11 +160,11 @@ public final class NodeRoutes {
     SwarmView view = swarm.view().current();
     Found<NodeId, Node> found = ObjectLookup.node(view, nameOrId);
     Versions.requireCurrent(found.entry(), version);
-    ErrorResponses.require(DrainDeadline.validate(found.value().spec(), spec));
+    ErrorResponses.throwIfRejected(DrainDeadline.validate(found.value().spec(), spec));
     UpdateNode command = new UpdateNode(spec, found.value().revision());
     return swarm
         .commands()
-        .node(found.id(), command, ErrorResponses.meta(request))
+        .node(found.id(), command, ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenCompose(
             _ -> cancelVolumeMove(swarm, request, Moves.cancelledBy(view, found.id(), spec)))
@@ -180,7 +180,7 @@ public final class NodeRoutes {
     MoveCommand cancel = new MoveCommand.AbandonMove("the node was made active");
     return move.isEmpty()
         ? CompletableFuture.completedStage(null)
-        : swarm.commands().move(move.get(), cancel, ErrorResponses.meta(request));
+        : swarm.commands().move(move.get(), cancel, ErrorResponses.commandMeta(request));
   }
 
   private static void requireOneOf(String field, @Nullable String value, Set<String> allowed) {
@@ -196,7 +196,10 @@ public final class NodeRoutes {
     NodeId id = ObjectLookup.node(swarm.view().current(), nameOrId).id();
     return Demotion.awaitCompletion(swarm.view(), id)
         .thenCompose(
-            ended -> swarm.commands().node(id, new RemoveNode(force), ErrorResponses.meta(request)))
+            ended ->
+                swarm
+                    .commands()
+                    .node(id, new RemoveNode(force), ErrorResponses.commandMeta(request)))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.empty(200));
   }

@@ -4,16 +4,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.audit.history.DisplayNames;
+import io.skep.audit.output.FailedTaskOutput;
 import io.skep.audit.output.Failure;
 import io.skep.audit.output.KeptOutput;
-import io.skep.audit.output.LastOutput;
 import io.skep.model.ServiceId;
 import io.skep.protocol.TaskOutput;
 import io.skep.state.SwarmView;
@@ -31,14 +31,14 @@ public final class OutputRoutes {
   private static final String PATH = "/skep/v1/services/{id}/output";
   private static final int UNAVAILABLE = 503;
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor blockingExecutor;
 
   private interface Operation {
-    ObjectNode apply(LastOutput output, SwarmView view, ServiceId service);
+    ObjectNode apply(FailedTaskOutput output, SwarmView view, ServiceId service);
   }
 
-  public OutputRoutes(Gate gate, Executor blockingExecutor) {
+  public OutputRoutes(ManagerGate gate, Executor blockingExecutor) {
     this.gate = gate;
     this.blockingExecutor = blockingExecutor;
   }
@@ -60,35 +60,35 @@ public final class OutputRoutes {
       ApiRequest request,
       BiFunction<SwarmView, ApiRequest, ServiceId> service,
       Operation operation) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
 
-    LastOutput output =
-        swarm.output().orElseThrow(() -> new ApiException(UNAVAILABLE, Gate.NO_MANAGER));
+    FailedTaskOutput output =
+        swarm.lastOutput().orElseThrow(() -> new ApiException(UNAVAILABLE, ManagerGate.NO_MANAGER));
     return CompletableFuture.supplyAsync(
         () -> {
           try {
             return ApiResponse.json(
                 200, operation.apply(output, view, service.apply(view, request)));
-          } catch (LastOutput.Unavailable | UncheckedIOException e) {
+          } catch (FailedTaskOutput.Unavailable | UncheckedIOException e) {
             throw new ApiException(UNAVAILABLE, e.getMessage() + "; try again");
           }
         },
         blockingExecutor);
   }
 
-  private static ObjectNode show(LastOutput output, SwarmView view, ServiceId service) {
-    LastOutput.ServiceOutput saved = output.show(service);
+  private static ObjectNode show(FailedTaskOutput output, SwarmView view, ServiceId service) {
+    FailedTaskOutput.ServiceOutput saved = output.read(service);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("service", service.value())
         .put("name", new DisplayNames(view).service(service))
         .put("off", saved.disabledReason().orElse(null));
     ArrayNode tasks = json.putArray("tasks");
-    saved.entries().forEach(entry -> write(tasks.addObject(), entry));
+    saved.entries().forEach(entry -> writeEntry(tasks.addObject(), entry));
     return json;
   }
 
-  private static void write(ObjectNode json, KeptOutput.Entry entry) {
+  private static void writeEntry(ObjectNode json, KeptOutput.Entry entry) {
     Failure failure = entry.failure();
     TaskOutput output = entry.output();
     json.put("task", failure.task().value())
@@ -113,11 +113,14 @@ public final class OutputRoutes {
         .put("note", output.note());
   }
 
-  private static ObjectNode remove(LastOutput output, SwarmView view, ServiceId service) {
-    LastOutput.Removed removed = output.remove(service);
-    ObjectNode json = JsonNodeFactory.instance.objectNode().put("removed", removed.tasks());
+  private static ObjectNode remove(FailedTaskOutput output, SwarmView view, ServiceId service) {
+    FailedTaskOutput.Removed removed = output.remove(service);
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("removed", removed.taskCount());
     ArrayNode pending = json.putArray("pending");
-    removed.pending().stream().map(new DisplayNames(view)::node).sorted().forEach(pending::add);
+    removed.unreachedManagers().stream()
+        .map(new DisplayNames(view)::node)
+        .sorted()
+        .forEach(pending::add);
     return json;
   }
 }

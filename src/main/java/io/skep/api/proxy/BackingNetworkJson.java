@@ -34,20 +34,20 @@ public final class BackingNetworkJson {
    */
   public static JsonNode forClient(JsonNode network) {
     if (isGateway(network) && network.get("Labels") instanceof ObjectNode labels) {
-      labels.remove(List.of(TaskLabels.NETWORK_ID, TaskLabels.NETWORK_ORIGINAL));
+      labels.remove(List.of(TaskLabels.NETWORK_ID, TaskLabels.NETWORK_OLD_SETTINGS));
     }
     if (!(network instanceof ObjectNode backing) || swarmId(network).isEmpty()) {
       return network;
     }
     backing.put("Id", swarmId(network).get()).put("Scope", "swarm");
     String bridge = backing.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText("");
-    if (OverlayNames.isOverlay(bridge)) {
+    if (OverlayNames.isOverlayBridge(bridge)) {
       backing.put("Driver", "overlay");
       backing.putObject("Options").put(NetworkSpec.VXLANS_OPTION, bridge.replaceAll("[^0-9]", ""));
       backing.path("IPAM").path("Config").forEach(pool -> ((ObjectNode) pool).remove("IPRange"));
     }
     if (backing.get("Labels") instanceof ObjectNode labels) {
-      labels.remove(TaskLabels.NETWORK_NO_ROUTER);
+      labels.remove(TaskLabels.NETWORK_FORWARDING_OFF);
       if (labels.has(TaskLabels.NETWORK_INTERNAL)) {
         backing.put("Internal", labels.remove(TaskLabels.NETWORK_INTERNAL).asBoolean());
       }
@@ -81,7 +81,7 @@ public final class BackingNetworkJson {
   /** Parses the body of a successful response; returns an empty text node for any other. */
   public static JsonNode parseBody(ApiResponse response) {
     try {
-      return response.status() / 100 == 2 && response.body() instanceof ApiResponse.Whole whole
+      return response.status() / 100 == 2 && response.body() instanceof ApiResponse.InMemory whole
           ? Json.tree(whole.bytes())
           : JsonNodeFactory.instance.textNode("");
     } catch (IOException e) {

@@ -62,9 +62,10 @@ final class ContainerCreation implements Handler {
 
   /** Connects the new container to the other networks, or removes it on the first failure. */
   private CompletionStage<ApiResponse> connectAll(
-      ApiRequest request, EngineClient.Answer created, Map<String, JsonNode> otherNetworks) {
+      ApiRequest request, EngineClient.Response created, Map<String, JsonNode> otherNetworks) {
     String id = containerId(created);
-    CompletionStage<List<EngineClient.Answer>> errors = CompletableFuture.completedStage(List.of());
+    CompletionStage<List<EngineClient.Response>> errors =
+        CompletableFuture.completedStage(List.of());
     for (Map.Entry<String, JsonNode> other : otherNetworks.entrySet()) {
       errors =
           errors.thenCompose(
@@ -82,7 +83,7 @@ final class ContainerCreation implements Handler {
                     .thenApply(removed -> RelayedRequests.toResponse(failed.getFirst())));
   }
 
-  private static String containerId(EngineClient.Answer created) {
+  private static String containerId(EngineClient.Response created) {
     try {
       return Json.tree(created.body()).path("Id").asText();
     } catch (IOException malformed) {
@@ -91,7 +92,7 @@ final class ContainerCreation implements Handler {
   }
 
   /** Connects the container to a network; returns a list with the error response, if any. */
-  private CompletionStage<List<EngineClient.Answer>> connect(
+  private CompletionStage<List<EngineClient.Response>> connect(
       ApiRequest request, String id, String network, JsonNode endpoint) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", id);
     body.set("EndpointConfig", endpoint);

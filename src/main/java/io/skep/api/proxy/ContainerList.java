@@ -91,7 +91,7 @@ final class ContainerList implements Handler {
     return query.add("filters=" + UrlText.encode(otherFilters.toString())).toString();
   }
 
-  private static ArrayNode filter(EngineClient.Answer all, boolean isTask, int limit) {
+  private static ArrayNode filter(EngineClient.Response all, boolean isTask, int limit) {
     ArrayNode matching = JsonNodeFactory.instance.arrayNode();
     try {
       for (JsonNode container : Json.tree(all.body())) {

@@ -20,10 +20,10 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetw
   private static final ApiVersion API_1_44 = new ApiVersion(1, 44);
 
   /** Converts {@code container} in place; throws 400 if the engine would ignore a part of it. */
-  static DowngradedContainer of(ObjectNode container, ApiVersion engine) {
-    rejectUnsupportedOptions(container, engine);
+  static DowngradedContainer of(ObjectNode container, ApiVersion engineVersion) {
+    rejectUnsupportedOptions(container, engineVersion);
     Map<String, JsonNode> otherNetworks = new LinkedHashMap<>();
-    if (engine.compareTo(API_1_44) < 0
+    if (engineVersion.compareTo(API_1_44) < 0
         && container.at("/NetworkingConfig/EndpointsConfig") instanceof ObjectNode endpoints
         && !endpoints.isEmpty()) {
       String primary =
@@ -36,7 +36,8 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetw
           .filter(endpoint -> !endpoint.getKey().equals(primary))
           .forEach(endpoint -> otherNetworks.put(endpoint.getKey(), endpoint.getValue()));
       otherNetworks.keySet().forEach(endpoints::remove);
-      otherNetworks.forEach((network, endpoint) -> rejectCustomMac(network, endpoint, engine));
+      otherNetworks.forEach(
+          (network, endpoint) -> rejectCustomMac(network, endpoint, engineVersion));
     }
     return new DowngradedContainer(container, otherNetworks);
   }
@@ -54,50 +55,51 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetw
     return endpoints.fieldNames().next();
   }
 
-  private static void rejectCustomMac(String network, JsonNode endpoint, ApiVersion engine) {
+  private static void rejectCustomMac(String network, JsonNode endpoint, ApiVersion engineVersion) {
     String mac = endpoint.path("MacAddress").asText("");
     String address = endpoint.at("/IPAMConfig/IPv4Address").asText("");
     // A MAC derived from the overlay IP address is allowed, because the node sets it anyway.
     boolean derived =
         Ipv4Block.address(address).isPresent() && mac.equals(OverlayNames.mac(address));
     if (!mac.isEmpty() && !derived) {
-      throw unsupported("a MAC address on a second network, " + network + ",", API_1_44, engine);
+      throw unsupported(
+          "a MAC address on a second network, " + network + ",", API_1_44, engineVersion);
     }
   }
 
-  private static void rejectUnsupportedOptions(ObjectNode container, ApiVersion engine) {
+  private static void rejectUnsupportedOptions(ObjectNode container, ApiVersion engineVersion) {
     if (container.at("/Healthcheck/StartInterval").asLong(0) > 0) {
-      requireVersion("a health check's StartInterval", API_1_44, engine);
+      requireVersion("a health check's StartInterval", API_1_44, engineVersion);
     }
     for (JsonNode mount : container.at("/HostConfig/Mounts")) {
       if (mount.at("/BindOptions/ReadOnlyForceRecursive").asBoolean(false)) {
-        requireVersion("BindOptions.ReadOnlyForceRecursive", API_1_44, engine);
+        requireVersion("BindOptions.ReadOnlyForceRecursive", API_1_44, engineVersion);
       }
       if (!mount.at("/VolumeOptions/Subpath").asText("").isEmpty()) {
-        requireVersion("VolumeOptions.Subpath", new ApiVersion(1, 45), engine);
+        requireVersion("VolumeOptions.Subpath", new ApiVersion(1, 45), engineVersion);
       }
     }
     for (JsonNode endpoint : container.at("/NetworkingConfig/EndpointsConfig")) {
-      rejectGatewayPriority(endpoint, engine);
+      rejectGatewayPriority(endpoint, engineVersion);
     }
   }
 
-  static void rejectGatewayPriority(JsonNode endpoint, ApiVersion engine) {
+  static void rejectGatewayPriority(JsonNode endpoint, ApiVersion engineVersion) {
     if (endpoint.path("GwPriority").asLong(0) != 0) {
-      requireVersion("GwPriority", new ApiVersion(1, 48), engine);
+      requireVersion("GwPriority", new ApiVersion(1, 48), engineVersion);
     }
   }
 
-  private static void requireVersion(String feature, ApiVersion since, ApiVersion engine) {
-    if (engine.compareTo(since) < 0) {
-      throw unsupported(feature, since, engine);
+  private static void requireVersion(String feature, ApiVersion since, ApiVersion engineVersion) {
+    if (engineVersion.compareTo(since) < 0) {
+      throw unsupported(feature, since, engineVersion);
     }
   }
 
-  static ApiException unsupported(String feature, ApiVersion since, ApiVersion engine) {
+  static ApiException unsupported(String feature, ApiVersion since, ApiVersion engineVersion) {
     return new ApiException(
         400,
         "%s requires API version %s, but the engine's API version is %s"
-            .formatted(feature, since, engine));
+            .formatted(feature, since, engineVersion));
   }
 }

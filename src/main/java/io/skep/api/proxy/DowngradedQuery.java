@@ -23,9 +23,9 @@ final class DowngradedQuery {
       this(method, Pattern.compile(path), parameter, new ApiVersion(1, since));
     }
 
-    boolean isViolated(String requestMethod, RequestTarget target, ApiVersion engine) {
+    boolean isViolated(String requestMethod, RequestTarget target, ApiVersion engineVersion) {
       return method.equals(requestMethod)
-          && engine.compareTo(since) < 0
+          && engineVersion.compareTo(since) < 0
           && path.matcher(target.path()).matches()
           && !Query.parse(target.rawQuery()).text(parameter).isEmpty();
     }
@@ -45,17 +45,19 @@ final class DowngradedQuery {
   private DowngradedQuery() {}
 
   /** Returns the target adapted to the engine; throws 400 if the engine cannot support it. */
-  static RequestTarget of(String method, RequestTarget target, ApiVersion engine) {
+  static RequestTarget of(String method, RequestTarget target, ApiVersion engineVersion) {
     if (target.rawQuery().isEmpty()) {
       return target;
     }
     Optional<Rule> violated =
-        RULES.stream().filter(rule -> rule.isViolated(method, target, engine)).findFirst();
+        RULES.stream().filter(rule -> rule.isViolated(method, target, engineVersion)).findFirst();
     if (violated.isPresent()) {
       Rule rule = violated.get();
-      throw DowngradedContainer.unsupported("\"" + rule.parameter() + "\"", rule.since(), engine);
+      throw DowngradedContainer.unsupported(
+          "\"" + rule.parameter() + "\"", rule.since(), engineVersion);
     }
-    return target.path().equals("/build/prune") && engine.compareTo(RESERVED_SPACE_VERSION) < 0
+    return target.path().equals("/build/prune")
+            && engineVersion.compareTo(RESERVED_SPACE_VERSION) < 0
         ? target.withRawQuery(target.rawQuery().replace(RESERVED_SPACE_PARAMETER, "keep-storage="))
         : target;
   }

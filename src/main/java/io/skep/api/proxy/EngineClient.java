@@ -1,7 +1,7 @@
 package io.skep.api.proxy;
 
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.ListenAddress;
-import io.skep.api.http.PassThrough;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.BodyFraming;
 import io.skep.api.http.message.Duplex;
@@ -46,7 +46,7 @@ public final class EngineClient {
   }
 
   /** A response with its complete body. */
-  public record Answer(ResponseHead head, ByteString body) {}
+  public record Response(ResponseHead head, ByteString body) {}
 
   Duplex open() throws IOException {
     return SocketDuplex.connect(address.socketAddress());
@@ -56,19 +56,19 @@ public final class EngineClient {
    * Sends a GET and reads the whole response. The path includes the API version and query. Fails
    * with an {@link IOException} if the engine does not respond, and times out after a minute.
    */
-  public CompletionStage<Answer> get(String path) {
+  public CompletionStage<Response> get(String path) {
     return send("GET", path, Headers.NONE, ByteString.emptyByteString());
   }
 
   /** Like {@link #get}, with any method and a body. */
-  public CompletionStage<Answer> send(
+  public CompletionStage<Response> send(
       String method, String path, Headers headers, ByteString body) {
-    CompletableFuture<Answer> response = new CompletableFuture<>();
+    CompletableFuture<Response> response = new CompletableFuture<>();
     onVirtualThread(
         response,
         () -> {
           Duplex engine = open();
-          CompletionStage<Answer> bounded =
+          CompletionStage<Response> bounded =
               response.orTimeout(timeoutSeconds(method, path), TimeUnit.SECONDS);
           bounded.whenComplete((done, failure) -> engine.close());
           response.complete(exchange(engine, method, path, headers, body, Integer.MAX_VALUE));
@@ -100,7 +100,7 @@ public final class EngineClient {
    * Sends a request with a JSON body, which may be empty, to the engine of any node. Blocks for up
    * to a minute, and throws {@link ApiException} if the engine does not respond.
    */
-  public static Answer call(PassThrough engine, String method, String path, ByteString body) {
+  public static Response call(EngineUpstream engine, String method, String path, ByteString body) {
     String downgradedPath =
         engine
             .adaptRequest(head(method, path, Headers.NONE, 0), RequestTarget.parse(path))
@@ -120,7 +120,7 @@ public final class EngineClient {
     }
   }
 
-  private static Answer exchange(
+  private static Response exchange(
       Duplex engine, String method, String path, Headers headers, ByteString body, int maxBytes)
       throws IOException {
     engine.write(head(method, path, headers, body.size()).bytes());
@@ -142,7 +142,7 @@ public final class EngineClient {
           }
           bytes.write(chunk);
         });
-    return new Answer(head, bytes.result());
+    return new Response(head, bytes.result());
   }
 
   private static RequestHead head(String method, String path, Headers headers, int length) {

@@ -51,7 +51,7 @@ public record EngineFacts(
         || (software.equals(software(response)) && apiVersion.equals(apiVersionOf(response)));
   }
 
-  EngineFacts withOldest(ApiVersion oldest) {
+  EngineFacts withOldestVersion(ApiVersion oldest) {
     return new EngineFacts(apiVersion, oldest, software, builderVersion, experimental, osType);
   }
 

@@ -121,7 +121,7 @@ final class EngineInfoCache {
   private CompletionStage<EngineFacts> completeAndCache(EngineFacts ping) {
     CacheEntry last = cached.get();
     long now = System.nanoTime();
-    EngineFacts assumed = ping.withOldest(last.facts().oldestVersion());
+    EngineFacts assumed = ping.withOldestVersion(last.facts().oldestVersion());
     if (assumed.equals(last.facts()) && now - last.versionCheckedAt() < MIN_VERSION_TTL_NANOS) {
       cached.set(new CacheEntry(assumed, now, last.versionCheckedAt()));
       return CompletableFuture.completedStage(assumed);
@@ -130,7 +130,7 @@ final class EngineInfoCache {
         .get("/version")
         .thenApply(
             response -> {
-              EngineFacts facts = ping.withOldest(parseMinVersion(response.body()));
+              EngineFacts facts = ping.withOldestVersion(parseMinVersion(response.body()));
               cached.set(new CacheEntry(facts, System.nanoTime(), now));
               return facts;
             });

@@ -3,8 +3,8 @@ package io.skep.api.proxy;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiVersion;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.ListenAddress;
-import io.skep.api.http.PassThrough;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Forwards requests to the local Docker Engine, and rechecks its API version, as it may be upgraded
  * while Skep runs.
  */
-public final class EngineProxy implements PassThrough {
+public final class EngineProxy implements EngineUpstream {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineProxy.class);
 
@@ -136,8 +136,8 @@ public final class EngineProxy implements PassThrough {
   }
 
   @Override
-  public RequestHead adaptRequest(RequestHead sent, RequestTarget target) {
-    RequestHead head = new RegistryLookup(this).withLogin(sent, target);
+  public RequestHead adaptRequest(RequestHead original, RequestTarget target) {
+    RequestHead head = new RegistryLookup(this).withRegistryLogin(original, target);
     if (target.version().isEmpty()) {
       return head;
     }
@@ -171,15 +171,15 @@ public final class EngineProxy implements PassThrough {
   }
 
   /** Sends a GET at an API version that the engine supports; fails with 503 if it is down. */
-  public CompletionStage<EngineClient.Answer> get(ApiVersion requested, String pathAndQuery) {
+  public CompletionStage<EngineClient.Response> get(ApiVersion requested, String pathAndQuery) {
     return send("GET", requested, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
   }
 
-  CompletionStage<EngineClient.Answer> delete(ApiVersion requested, String pathAndQuery) {
+  CompletionStage<EngineClient.Response> delete(ApiVersion requested, String pathAndQuery) {
     return send("DELETE", requested, pathAndQuery, Headers.NONE, ByteString.emptyByteString());
   }
 
-  CompletionStage<EngineClient.Answer> send(
+  CompletionStage<EngineClient.Response> send(
       String method, ApiVersion requested, String pathAndQuery, Headers headers, ByteString body) {
     return versionedPath(requested, pathAndQuery)
         .thenCompose(path -> client.send(method, path, headers, body))

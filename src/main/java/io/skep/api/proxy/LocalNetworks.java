@@ -98,17 +98,21 @@ public final class LocalNetworks {
    *
    * @param name the name on the engine
    * @param swarmName the name in the swarm; differs if a local network already has that name
-   * @param oldAddresses the DNS addresses of an internal overlay that Skep 0.2.0 created
+   * @param legacyDnsAddresses the DNS addresses of an internal overlay that Skep 0.2.0 created
    */
   public record Backing(
-      String name, String swarmId, String swarmName, boolean overlay, List<String> oldAddresses) {
+      String name,
+      String swarmId,
+      String swarmName,
+      boolean overlay,
+      List<String> legacyDnsAddresses) {
     private static Backing of(JsonNode network) {
       String name = network.path("Name").asText();
       return new Backing(
           name,
           BackingNetworkJson.swarmId(network).orElse(""),
           network.path("Labels").path(TaskLabels.NETWORK_NAME).asText(name),
-          OverlayNames.isOverlay(
+          OverlayNames.isOverlayBridge(
               network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText()),
           NodeResolver.legacyAddresses(network));
     }
@@ -123,7 +127,9 @@ public final class LocalNetworks {
                 BackingNetworkJson.parseBody(all)
                     .valueStream()
                     .map(Backing::of)
-                    .filter(each -> !List.of("", NetworkEngine.MESH).contains(each.swarmId()))
+                    .filter(
+                        each ->
+                            !List.of("", NetworkEngine.MESH_NETWORK_ID).contains(each.swarmId()))
                     .toList());
   }
 

@@ -46,13 +46,14 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
    * Returns the current digest of an image, using the node's own login where a pull would. The
    * client's login may be empty. Fails if the registry does not provide the digest.
    */
-  public CompletionStage<String> digest(String image, String auth) {
-    return CompletableFuture.supplyAsync(() -> selectLogin(image, auth), Thread::startVirtualThread)
+  public CompletionStage<String> digest(String image, String clientLogin) {
+    return CompletableFuture.supplyAsync(
+            () -> selectLogin(image, clientLogin), Thread::startVirtualThread)
         .thenCompose(login -> requestDigest(image, login));
   }
 
   /** Adds the login that a pull on this node would use to a client's image lookup. Blocks. */
-  RequestHead withLogin(RequestHead head, RequestTarget target) {
+  RequestHead withRegistryLogin(RequestHead head, RequestTarget target) {
     if (!head.method().equals("GET") || !head.target().contains("/distribution/")) {
       return head;
     }
@@ -63,7 +64,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
       return head;
     }
     String image = String.join("/", path.subList(1, path.size() - 1));
-    if (!engineProxy.logins().covers(image)) {
+    if (!engineProxy.logins().mayBeUsedFor(image)) {
       return head;
     }
     String login = selectLogin(image, head.headers().value(AUTH_HEADER).orElse(""));
@@ -80,7 +81,8 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
               image,
               clientLogin,
               login ->
-                  Map.entry(login, logins.covers(image) && check(image, login) == Verdict.REFUSED),
+                  Map.entry(
+                      login, logins.mayBeUsedFor(image) && check(image, login) == Verdict.REFUSED),
               Map.Entry::getValue)
           .result()
           .getKey();
@@ -113,7 +115,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   @Override
   public Optional<JsonNode> describe(String image, String login) {
     try {
-      EngineClient.Answer response = await(send(image, login), LOOKUP_TIMEOUT_SECONDS);
+      EngineClient.Response response = await(send(image, login), LOOKUP_TIMEOUT_SECONDS);
       return response.head().status() == 200
           ? Optional.of(Json.tree(response.body()))
           : Optional.empty();
@@ -129,7 +131,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     return send(image, login).thenApply(RegistryLookup::parseDigest);
   }
 
-  private CompletionStage<EngineClient.Answer> send(String image, String login) {
+  private CompletionStage<EngineClient.Response> send(String image, String login) {
     Headers headers = login.isEmpty() ? Headers.NONE : Headers.NONE.with(AUTH_HEADER, login);
     String path = "/distribution/" + encoded(image) + "/json";
     return engineProxy
@@ -139,14 +141,13 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   }
 
   @Override
-  public String fetchDigest(String image, String credentials)
-      throws IOException, InterruptedException {
-    return await(requestDigest(image, credentials), LOOKUP_TIMEOUT_SECONDS);
+  public String fetchDigest(String image, String login) throws IOException, InterruptedException {
+    return await(requestDigest(image, login), LOOKUP_TIMEOUT_SECONDS);
   }
 
   @Override
   public byte[] info() throws IOException, InterruptedException {
-    EngineClient.Answer response =
+    EngineClient.Response response =
         await(engineProxy.get(ApiVersion.MAXIMUM, "/info"), LOOKUP_TIMEOUT_SECONDS);
     if (response.head().status() != 200) {
       throw new IOException("the engine answers with status " + response.head().status());
@@ -168,7 +169,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     }
   }
 
-  private static String parseDigest(EngineClient.Answer response) {
+  private static String parseDigest(EngineClient.Response response) {
     try {
       JsonNode json = Json.tree(response.body());
       String digest = json.at("/Descriptor/digest").asText("");

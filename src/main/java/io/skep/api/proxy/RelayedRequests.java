@@ -32,7 +32,7 @@ public final class RelayedRequests {
   private RelayedRequests() {}
 
   /** Sends the request with another body, at an API version that the engine supports. */
-  static CompletionStage<EngineClient.Answer> send(
+  static CompletionStage<EngineClient.Response> send(
       EngineProxy engineProxy, ApiRequest request, String query, ByteString body) {
     String target = request.path() + (query.isEmpty() ? "" : "?" + query);
     return engineProxy.send(
@@ -43,12 +43,12 @@ public final class RelayedRequests {
         body);
   }
 
-  public static ApiResponse toResponse(EngineClient.Answer answer) {
+  public static ApiResponse toResponse(EngineClient.Response answer) {
     return new ApiResponse(
         answer.head().status(),
         answer.head().headers().value("Content-Type"),
         without(answer.head().headers(), DROPPED_RESPONSE_HEADERS).all(),
-        new ApiResponse.Whole(answer.body()));
+        new ApiResponse.InMemory(answer.body()));
   }
 
   private static Headers without(Headers headers, Set<String> names) {

@@ -5,21 +5,21 @@ import java.util.Arrays;
 /** How the requests of a route get into the audit log: a column of {@code routes.txt}. */
 public enum RecordingMode {
   /** The request changes a swarm object, whose events already name the principal. */
-  EVENTS("events"),
+  BY_EVENTS("events"),
   /** The request changes something on one node, which records the request and its outcome. */
-  REQUEST("request"),
-  /** Like {@link #EVENTS} for a swarm object, and like {@link #REQUEST} for a node-local one. */
-  EITHER("either"),
+  BY_NODE("request"),
+  /** Like {@link #BY_EVENTS} for a swarm object, and like {@link #BY_NODE} for a node-local one. */
+  BY_EVENTS_OR_NODE("either"),
   /** The request reaches into a container: exec, attach, kill or copy. */
-  ENTRY("entry"),
+  CONTAINER_ACCESS("entry"),
   /** The request is {@code skep run}, which the leader records before it creates the task. */
-  RUN("run"),
+  ONE_OFF_TASK("run"),
   /** The response contains keys, tokens or a copy of data. Recorded if the request succeeds. */
-  HANDOUT("handout"),
+  DISCLOSURE("handout"),
   /** Not recorded, because the request changes nothing and discloses no keys, tokens or data. */
-  READ("no:read"),
+  PLAIN_READ("no:read"),
   /** Not recorded, because it is only a step of a recorded exec, attach or sign-in. */
-  STEP("no:step");
+  PART_OF_RECORDED("no:step");
 
   private final String keyword;
 

@@ -83,7 +83,7 @@ final class RequestRecordBuilder {
         action = from.isEmpty() ? "import" : action;
         setSubjectName(from.isEmpty() ? takeParameter("repo") : from);
       }
-      case "prune containers" -> containerNames = subjects.containerNames();
+      case "prune containers" -> containerNames = subjects.containerNamesById();
       case "build image" -> setSubjectName(takeParameter("t"));
       case "save image" -> setSubjectName(takeParameter("names"));
       case "install plugin", "create plugin" -> setSubjectName(takeParameter("name"));

@@ -54,7 +54,7 @@ public final class RequestRecorder {
 
   /** Waits for this node's pending records to reach the log, before a client reads the log. */
   public void flush() {
-    if (lifecycle.manager().isPresent()) {
+    if (lifecycle.activeSwarm().isPresent()) {
       log.awaitDelivery(DELIVERY_TIMEOUT);
     }
   }
@@ -63,8 +63,8 @@ public final class RequestRecorder {
   public void record(IncomingRequest request, RecordingMode recording) throws IOException {
     boolean shouldRecord =
         switch (recording) {
-          case EVENTS, RUN, READ, STEP -> false;
-          case REQUEST, EITHER, ENTRY, HANDOUT -> !request.isRecorded();
+          case BY_EVENTS, ONE_OFF_TASK, PLAIN_READ, PART_OF_RECORDED -> false;
+          case BY_NODE, BY_EVENTS_OR_NODE, CONTAINER_ACCESS, DISCLOSURE -> !request.isRecorded();
         };
     if (!shouldRecord) {
       return;
@@ -75,7 +75,7 @@ public final class RequestRecorder {
         RequestRecordBuilder join = describe(request, operation);
         request.onOutcome((status, body) -> log.add(join.build(request.principal(), status)));
       }
-    } else if (recording == RecordingMode.HANDOUT) {
+    } else if (recording == RecordingMode.DISCLOSURE) {
       RequestRecordBuilder disclosure = describe(request, operation);
       request.onOutcome(
           (status, body) -> {
@@ -87,7 +87,7 @@ public final class RequestRecorder {
       // Record in advance, because after leaving, the node cannot reach the swarm's log.
       log.add(describe(request, operation).build(request.principal(), 0));
       log.awaitDelivery(DELIVERY_TIMEOUT);
-    } else if (recording != RecordingMode.EITHER || isNodeLocal(request, operation)) {
+    } else if (recording != RecordingMode.BY_EVENTS_OR_NODE || isNodeLocal(request, operation)) {
       recordChange(request, describe(request, operation));
     }
   }
@@ -99,7 +99,7 @@ public final class RequestRecorder {
 
   private boolean wouldLeave(IncomingRequest request) {
     return request.query().flag("force")
-        || (lifecycle.manager().isEmpty() && lifecycle.state() != LocalNodeState.LOCKED);
+        || (lifecycle.activeSwarm().isEmpty() && lifecycle.state() != LocalNodeState.LOCKED);
   }
 
   private boolean isNodeLocal(IncomingRequest request, Operation operation) throws IOException {
@@ -111,7 +111,7 @@ public final class RequestRecorder {
       return AuditDetails.field(body, "ForceNewCluster").asBoolean();
     }
     try {
-      return lifecycle.manager().isEmpty()
+      return lifecycle.activeSwarm().isEmpty()
           || !body.isObject()
           || !DockerMapper.read(body, NetworkRequest.class).hasSwarmScope();
     } catch (ApiException malformed) {

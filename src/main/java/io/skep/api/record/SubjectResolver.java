@@ -116,10 +116,10 @@ final class SubjectResolver {
   }
 
   private Optional<SwarmView> view() {
-    return lifecycle.manager().map(swarm -> swarm.view().current());
+    return lifecycle.activeSwarm().map(swarm -> swarm.view().current());
   }
 
-  Map<String, String> containerNames() {
+  Map<String, String> containerNamesById() {
     Map<String, String> names = new HashMap<>();
     for (JsonNode each : read("/containers/json?all=1").orElse(MissingNode.getInstance())) {
       names.put(each.path("Id").asText(), each.at("/Names/0").asText().replaceFirst("^/", ""));
@@ -134,7 +134,7 @@ final class SubjectResolver {
 
   private Optional<JsonNode> read(String path) {
     try {
-      EngineClient.Answer response =
+      EngineClient.Response response =
           engine
               .get(ApiVersion.MAXIMUM, path)
               .toCompletableFuture()

@@ -15,7 +15,7 @@ public final class ErrorResponses {
   private ErrorResponses() {}
 
   /** The metadata of the commands that a request leads to: principal, time and cause. */
-  public static Meta meta(ApiRequest request) {
+  public static Meta commandMeta(ApiRequest request) {
     return new Meta(
         request.receivedAt(),
         request.principal(),
@@ -45,7 +45,7 @@ public final class ErrorResponses {
     }
   }
 
-  public static void require(Optional<? extends Rejection> rejection) {
+  public static void throwIfRejected(Optional<? extends Rejection> rejection) {
     rejection.ifPresent(
         found -> {
           throw of(found);

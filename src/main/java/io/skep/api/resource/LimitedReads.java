@@ -1,6 +1,6 @@
 package io.skep.api.resource;
 
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.Handler;
 
 /**
@@ -11,9 +11,9 @@ public final class LimitedReads {
   private LimitedReads() {}
 
   /** Wraps a read handler, so that only unrestricted clients' requests may be forwarded. */
-  public static Handler reading(Gate gate, Handler handler) {
+  public static Handler filteredRead(ManagerGate gate, Handler handler) {
     Handler forwardable = gate.consistentRead(handler);
-    Handler localOnly = gate.localRead(handler);
+    Handler localOnly = gate.onThisNode(handler);
     return request -> (request.isRestricted() ? localOnly : forwardable).handle(request);
   }
 }

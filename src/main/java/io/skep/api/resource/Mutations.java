@@ -1,7 +1,7 @@
 package io.skep.api.resource;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -25,11 +25,12 @@ public final class Mutations {
   }
 
   /** Returns a handler that mutates the object named by the only variable in the path. */
-  public static Handler ofObject(Gate gate, EntityKind kind, ObjectMutation mutation) {
+  public static Handler handlerFor(ManagerGate gate, EntityKind kind, ObjectMutation mutation) {
     return request -> {
-      ActiveSwarm swarm = gate.manager();
+      ActiveSwarm swarm = gate.activeSwarm();
       String nameOrId = List.copyOf(request.variables().values()).getFirst();
-      return run(swarm, request, kind, nameOrId, () -> mutation.run(swarm, request, nameOrId));
+      return runAudited(
+          swarm, request, kind, nameOrId, () -> mutation.run(swarm, request, nameOrId));
     };
   }
 
@@ -37,7 +38,7 @@ public final class Mutations {
    * Runs a mutation. If it is refused, with an exception or a failed stage, records that (except
    * for a dry run) and passes the refusal on. {@code id} may be the name that the client used.
    */
-  public static CompletionStage<ApiResponse> run(
+  public static CompletionStage<ApiResponse> runAudited(
       ActiveSwarm swarm,
       ApiRequest request,
       EntityKind kind,
@@ -49,9 +50,9 @@ public final class Mutations {
               if (failure != null
                   && Failures.unwrap(failure) instanceof ApiException refusal
                   && !request.isDryRun()) {
-                Meta meta = ErrorResponses.meta(request);
-                Meta unapproved = new Meta(meta.time(), meta.principal(), meta.cause());
-                swarm.refusals().refused(unapproved, kind, id, refusal.message());
+                Meta meta = ErrorResponses.commandMeta(request);
+                Meta withoutApproval = new Meta(meta.time(), meta.principal(), meta.cause());
+                swarm.refusals().recordRefusal(withoutApproval, kind, id, refusal.message());
               }
             });
   }

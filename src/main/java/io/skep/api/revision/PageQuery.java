@@ -7,9 +7,10 @@ import java.util.stream.Stream;
 
 /**
  * The page of a service's revisions that a request asks for: at most {@code limit} entries, older
- * than revision {@code before}. {@code fold} merges consecutive scheduled runs or autoscalings.
+ * than revision {@code before}. {@code collapseSeries} merges consecutive scheduled runs or
+ * autoscalings.
  */
-record PageQuery(long before, int limit, boolean fold) {
+record PageQuery(long before, int limit, boolean collapseSeries) {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 1_000;
 

@@ -7,7 +7,7 @@ import io.skep.api.json.DockerMapper;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.audit.history.Revision;
-import io.skep.audit.history.RevisionPage.Line;
+import io.skep.audit.history.RevisionPage.Entry;
 import io.skep.audit.history.RevisionPage.Series;
 import io.skep.audit.history.SpecDiff;
 import io.skep.entity.service.Automatic;
@@ -24,8 +24,8 @@ final class RevisionJson {
   private RevisionJson() {}
 
   /** {@code before} is the revision to compare with; null if the client may read none. */
-  static ObjectNode of(Line line, @Nullable Revision before, long newest, Differences differ) {
-    Revision revision = line.revision();
+  static ObjectNode of(Entry entry, @Nullable Revision before, long newest, Differences differ) {
+    Revision revision = entry.revision();
     ObjectNode json = Json.object();
     json.put("revision", revision.number());
     json.put("index", revision.index());
@@ -47,19 +47,19 @@ final class RevisionJson {
         "changesApplication",
         revision.changesApplication() // false for job runs and scalings
             && (before == null || !before.spec().equals(revision.spec())));
-    Series series = line.series();
+    Series series = entry.series();
     if (series != null) {
       json.set("folded", seriesJson(series, revision));
     }
-    if (revision.outcome() != null) {
-      json.set("updateStatus", DockerMapper.tree(revision.outcome()));
+    if (revision.rolloutStatus() != null) {
+      json.set("updateStatus", DockerMapper.tree(revision.rolloutStatus()));
     }
     if (revision.isSuperseded(newest)) {
       json.put("superseded", true);
     }
     JsonNode spec = DockerMapper.tree(revision.spec());
     json.set("spec", spec);
-    json.put("changed", changeSummary(line, before, differ));
+    json.put("changed", changeSummary(entry, before, differ));
     json.set(
         "differences",
         Difference.json(
@@ -77,10 +77,10 @@ final class RevisionJson {
     return firstTime == null ? json : json.put("firstTime", firstTime.toString());
   }
 
-  private static String changeSummary(Line line, @Nullable Revision before, Differences differ) {
-    Revision last = line.revision();
-    Series series = line.series();
-    if (line.before() == null && (series == null ? last.number() : series.first()) > 1) {
+  private static String changeSummary(Entry entry, @Nullable Revision before, Differences differ) {
+    Revision last = entry.revision();
+    Series series = entry.series();
+    if (entry.before() == null && (series == null ? last.number() : series.first()) > 1) {
       return "the archive has the differences";
     }
     if (series == null || before == null) {

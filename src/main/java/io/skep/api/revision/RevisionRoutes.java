@@ -5,9 +5,9 @@ import io.skep.access.Kind;
 import io.skep.api.audit.HistoryLists;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.HistoryErrors;
 import io.skep.api.gate.HistoryLookup;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -30,7 +30,7 @@ import io.skep.entity.network.NetworkEvent.NetworkCreated;
 import io.skep.entity.service.ServiceRejection.NoSuchRevision;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.SwarmView;
 import java.util.HashMap;
@@ -55,11 +55,11 @@ import java.util.stream.Stream;
 public final class RevisionRoutes {
   private static final int GONE = 410;
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Idempotency idempotency;
   private final Executor diskExecutor;
 
-  public RevisionRoutes(Gate gate, Idempotency idempotency, Executor diskExecutor) {
+  public RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor diskExecutor) {
     this.gate = gate;
     this.idempotency = idempotency;
     this.diskExecutor = diskExecutor;
@@ -67,12 +67,14 @@ public final class RevisionRoutes {
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes
-        .get("/skep/v1/services/{id}/revisions", gate.consistentRead(gate.ofView(this::list)))
-        .post("/skep/v1/services/{id}/rollback", gate.onLeader(idempotency.once(this::rollBack)));
+        .get("/skep/v1/services/{id}/revisions", gate.consistentRead(gate.withView(this::list)))
+        .post(
+            "/skep/v1/services/{id}/rollback",
+            gate.onLeader(idempotency.oncePerKey(this::rollBack)));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = source.get();
     String nameOrId = request.variable("id");
     Optional<PageQuery> pageQuery = PageQuery.of(request.query());
@@ -91,7 +93,7 @@ public final class RevisionRoutes {
     HistoryLookup lookup = new HistoryLookup(history, view, visibility::canSeeAnyEventOf);
     NamedObject found = lookup.object(EntityKind.SERVICE, nameOrId);
     if (!visibility.canSeeAnyEventOf(found.persistenceId())) {
-      throw LostHistory.notFound(view, "service " + nameOrId + " not found");
+      throw HistoryErrors.notFound(view, "service " + nameOrId + " not found");
     }
     ServiceId id = new ServiceId(found.id());
     boolean needsPastView =
@@ -104,12 +106,12 @@ public final class RevisionRoutes {
                     .view()
                     .at(
                         found.lastIndex() - 1,
-                        after -> history.after(after, SwarmHistory.PAGE_SIZE))
+                        after -> history.eventsAfter(after, SwarmHistory.PAGE_SIZE))
                 : view,
             id);
     RevisionPage page =
         pageQuery
-            .map(query -> revisions.page(query.before(), query.limit(), query.fold()))
+            .map(query -> revisions.page(query.before(), query.limit(), query.collapseSeries()))
             .orElseGet(() -> new RevisionPage(revisions.all(), OptionalLong.empty()));
     String name =
         view.service(id)
@@ -121,11 +123,12 @@ public final class RevisionRoutes {
     page.next().ifPresent(next -> json.put("next", next));
     Differences differ =
         new Differences(
-            networkNames(history, view), Masking.unless(request.query().flag("reveal")));
+            networkNames(history, view),
+            SecretMasking.unlessRevealed(request.query().flag("reveal")));
     Predicate<Revision> readable =
-        each -> visibility.sight().canSeeObject(Kind.SERVICE, each.spec().labels());
+        each -> visibility.permissions().canSeeObject(Kind.SERVICE, each.spec().labels());
     Iterator<ObjectNode> lines =
-        page.lines()
+        page.entries()
             .filter(line -> readable.test(line.revision()))
             .map(
                 line ->
@@ -145,7 +148,7 @@ public final class RevisionRoutes {
   private static ServiceRevisions revisions(SwarmHistory history, SwarmView view, ServiceId id) {
     return ServiceRevisions.of(
             history.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
-        .orElseThrow(() -> LostHistory.notFound(view, "service " + id.value() + " not found"));
+        .orElseThrow(() -> HistoryErrors.notFound(view, "service " + id.value() + " not found"));
   }
 
   /** Maps network IDs to names; a removed network's name is read from its first event. */
@@ -173,10 +176,10 @@ public final class RevisionRoutes {
   }
 
   private CompletionStage<ApiResponse> rollBack(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String nameOrId = request.variable("id");
     long number = parseRevisionNumber(request);
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.SERVICE,

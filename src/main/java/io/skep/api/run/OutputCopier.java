@@ -36,7 +36,7 @@ final class OutputCopier implements AutoCloseable {
 
   private void run() {
     try {
-      from.bytes().copyRest(this::write);
+      from.bytes().copyUntilEnd(this::write);
       broken = frameBytesLeft > 0 || header.position() > 0;
     } catch (IOException e) {
       broken = true;

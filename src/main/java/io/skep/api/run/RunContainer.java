@@ -2,8 +2,8 @@ package io.skep.api.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.http.ApiException;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.Json;
-import io.skep.api.http.PassThrough;
 import io.skep.api.http.message.Duplex;
 import io.skep.api.http.message.Headers;
 import io.skep.api.http.message.MessageInput;
@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
  * The container of a one-off task ({@code skep run}) on its node's Docker Engine. Blocks, and
  * throws {@link ApiException} if the engine refuses or cannot be reached.
  */
-record RunContainer(PassThrough engine, boolean isLocal, String name) {
+record RunContainer(EngineUpstream engine, boolean isLocal, String name) {
   /** The engine cannot disable detach keys, and its default would swallow Ctrl-P in editors. */
   private static final String UNLIKELY_DETACH_KEYS = "ctrl-%5E,ctrl-%40,ctrl-%5E,ctrl-%40,ctrl-_";
 
@@ -72,8 +72,9 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
     }
   }
 
-  void resize(List<Long> size) {
-    var _ = call("POST", "resize?h=" + size.getFirst() + "&w=" + size.getLast());
+  void resize(List<Long> rowsAndColumns) {
+    var _ =
+        call("POST", "resize?h=" + rowsAndColumns.getFirst() + "&w=" + rowsAndColumns.getLast());
   }
 
   void signal(String signal) {
@@ -81,7 +82,7 @@ record RunContainer(PassThrough engine, boolean isLocal, String name) {
   }
 
   private ByteString call(String method, String operation) {
-    EngineClient.Answer response =
+    EngineClient.Response response =
         EngineClient.call(engine, method, path(operation), ByteString.emptyByteString());
     if (response.head().status() >= 300) {
       throw new ApiException(409, "the engine refuses: " + response.body().utf8String().strip());

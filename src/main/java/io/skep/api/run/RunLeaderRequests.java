@@ -1,8 +1,8 @@
 package io.skep.api.run;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -12,14 +12,14 @@ import io.skep.api.resource.ErrorResponses;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Approved;
 import io.skep.model.Cause;
 import io.skep.model.Decision;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Principal;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunLeaderRequests {
   private static final String CREATE = InternalRequest.PATH_PREFIX + "run/create";
-  private static final String DESIRE = InternalRequest.PATH_PREFIX + "run/desire";
+  private static final String SET_STATE = InternalRequest.PATH_PREFIX + "run/desire";
   private static final String RENEW = InternalRequest.PATH_PREFIX + "run/renew";
 
   /** The task, and the client request (with any second user's approval) that causes its events. */
@@ -48,8 +48,8 @@ public final class RunLeaderRequests {
       return new Run(task, meta.principal().toString(), meta.cause().value(), meta.approved());
     }
 
-    Meta meta(ApiRequest order) {
-      return new Meta(order.receivedAt(), order.principal(), new Cause(cause), approved);
+    Meta meta(ApiRequest request) {
+      return new Meta(request.receivedAt(), request.principal(), new Cause(cause), approved);
     }
   }
 
@@ -58,10 +58,10 @@ public final class RunLeaderRequests {
 
   private record Desire(Run run, TaskState state) {}
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Supplier<Leases> leases;
 
-  public RunLeaderRequests(Gate gate, Supplier<Leases> leases) {
+  public RunLeaderRequests(ManagerGate gate, Supplier<Leases> leases) {
     this.gate = gate;
     this.leases = leases;
   }
@@ -70,7 +70,7 @@ public final class RunLeaderRequests {
   public void addTo(Router.Builder routes) {
     routes
         .post(CREATE, gate.onLeader(this::onCreate))
-        .post(DESIRE, gate.onLeader(this::onSetDesiredState))
+        .post(SET_STATE, gate.onLeader(this::onSetDesiredState))
         .post(RENEW, gate.onLeader(this::onRenew));
   }
 
@@ -79,27 +79,31 @@ public final class RunLeaderRequests {
   }
 
   void setDesiredState(Run run, TaskState state) {
-    send(run, DESIRE, new Desire(run, state), this::onSetDesiredState);
+    send(run, SET_STATE, new Desire(run, state), this::onSetDesiredState);
   }
 
   void renewLease(Run run) {
     send(run, RENEW, run, this::onRenew);
   }
 
-  private void send(Run run, String path, Record order, Handler localHandler) {
+  private void send(Run run, String path, Record body, Handler localHandler) {
     ApiException.await(
-        InternalRequest.send(gate, Principal.parse(run.principal()), path, order, localHandler));
+        InternalRequest.send(gate, Principal.parse(run.principal()), path, body, localHandler));
   }
 
   private CompletionStage<ApiResponse> onCreate(ApiRequest request) {
-    Creation order = InternalRequest.read(request, Creation.class);
+    Creation creation = InternalRequest.parseBody(request, Creation.class);
     return CompletableFuture.supplyAsync(
         () -> {
-          ActiveSwarm swarm = gate.manager();
+          ActiveSwarm swarm = gate.activeSwarm();
           // Serialized, so that concurrent runs cannot together exceed the limit on one-off tasks.
           synchronized (RunLeaderRequests.class) {
-            if (swarm.view().current().task(order.run().task()).isEmpty()) {
-              write(swarm, order, decide(swarm.view().current(), order), order.run().meta(request));
+            if (swarm.view().current().task(creation.run().task()).isEmpty()) {
+              write(
+                  swarm,
+                  creation,
+                  decide(swarm.view().current(), creation),
+                  creation.run().meta(request));
             }
           }
           return ApiResponse.empty(204);
@@ -107,46 +111,46 @@ public final class RunLeaderRequests {
         Thread::startVirtualThread);
   }
 
-  private static TaskCreated decide(SwarmView view, Creation order) {
-    var service = ObjectLookup.service(view, order.service());
-    if (order.revision() != 0 && order.revision() != service.value().revision()) {
+  private static TaskCreated decide(SwarmView view, Creation creation) {
+    var service = ObjectLookup.service(view, creation.service());
+    if (creation.revision() != 0 && creation.revision() != service.value().revision()) {
       throw new ApiException(
           409, "service " + service.value().name() + " has just changed; try again");
     }
-    RunRequest runRequest = order.request();
+    RunRequest runRequest = creation.request();
     NodeId node =
         runRequest.node().isEmpty() ? null : ObjectLookup.node(view, runRequest.node()).id();
-    return switch (OneOffs.create(view, service.id(), order.run().task(), runRequest, node)) {
+    return switch (OneOffs.create(view, service.id(), creation.run().task(), runRequest, node)) {
       case Decision.Accepted<TaskCreated>(var events) -> events.getFirst();
       case Decision.Refused<TaskCreated>(var why) -> throw new ApiException(409, why.message());
     };
   }
 
   /** Writes the audit record before creating the task, as for an exec. */
-  private static void write(ActiveSwarm swarm, Creation order, TaskCreated task, Meta meta) {
-    TaskId id = order.run().task();
+  private static void write(ActiveSwarm swarm, Creation creation, TaskCreated task, Meta meta) {
+    TaskId id = creation.run().task();
     ContainerEntered entered =
         new ContainerEntered(
             "run",
             task.serviceName() + "." + task.slot() + "." + id,
-            OneOff.owner(task.serviceId()).value(),
-            order.request().cmd(),
-            order.request().details(),
+            OneOffNames.originService(task.serviceId()).value(),
+            creation.request().cmd(),
+            creation.request().details(),
             id.value(),
             null,
             meta.time(),
             null);
     ErrorResponses.requireDone(
-        ApiException.await(swarm.commands().exec("run-" + id, entered, meta)));
+        ApiException.await(swarm.commands().recordExec("run-" + id, entered, meta)));
     ErrorResponses.requireDone(
         ApiException.await(swarm.commands().task(id, new CreateTask(task), meta)));
   }
 
   private CompletionStage<ApiResponse> onSetDesiredState(ApiRequest request) {
-    Desire order = InternalRequest.read(request, Desire.class);
-    return gate.manager()
+    Desire desire = InternalRequest.parseBody(request, Desire.class);
+    return gate.activeSwarm()
         .commands()
-        .task(order.run().task(), new DesireTaskState(order.state()), order.run().meta(request))
+        .task(desire.run().task(), new SetDesiredState(desire.state()), desire.run().meta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(done -> ApiResponse.empty(204));
   }
@@ -154,7 +158,9 @@ public final class RunLeaderRequests {
   private CompletionStage<ApiResponse> onRenew(ApiRequest request) {
     leases
         .get()
-        .renew(gate.manager().view().current(), InternalRequest.read(request, Run.class).task());
+        .renew(
+            gate.activeSwarm().view().current(),
+            InternalRequest.parseBody(request, Run.class).task());
     return CompletableFuture.completedFuture(ApiResponse.empty(204));
   }
 }

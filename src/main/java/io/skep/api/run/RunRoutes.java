@@ -3,7 +3,7 @@ package io.skep.api.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.api.exec.NodeEngines;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -51,11 +51,11 @@ public final class RunRoutes {
   private record SessionKey(String subject, String task) {}
 
   private final Map<SessionKey, RunSession> sessions = new ConcurrentHashMap<>();
-  private final Gate gate;
+  private final ManagerGate gate;
   private final RunLeaderRequests leaderRequests;
   private final NodeEngines engines;
 
-  public RunRoutes(Gate gate, RunLeaderRequests leaderRequests, NodeEngines engines) {
+  public RunRoutes(ManagerGate gate, RunLeaderRequests leaderRequests, NodeEngines engines) {
     this.gate = gate;
     this.leaderRequests = leaderRequests;
     this.engines = engines;
@@ -94,17 +94,18 @@ public final class RunRoutes {
     // The service revision that the client was authorized for; 0 for any.
     long revision = BoundedNumber.of(request.query(), "version", 0, Long.MAX_VALUE).orElse(0);
     ApiException.await(gate.upToDate(request));
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     // A leader on an earlier release does not support the request.
-    if (!swarm.view().current().allows(Feature.ONE_OFF_TASKS)) {
-      throw new ApiException(409, Feature.ONE_OFF_TASKS.refusal().message());
+    if (!swarm.view().current().supports(Feature.ONE_OFF_TASKS)) {
+      throw new ApiException(409, Feature.ONE_OFF_TASKS.unsupportedRejection().message());
     }
     // restores() is set only if the command restores a slot's volumes from a backup.
-    if (runRequest.restores() != null && !swarm.view().current().allows(Feature.VOLUME_BACKUPS)) {
-      throw new ApiException(409, Feature.VOLUME_BACKUPS.refusal().message());
+    if (runRequest.restores() != null && !swarm.view().current().supports(Feature.VOLUME_BACKUPS)) {
+      throw new ApiException(409, Feature.VOLUME_BACKUPS.unsupportedRejection().message());
     }
     RunLeaderRequests.Run run =
-        RunLeaderRequests.Run.of(new TaskId(swarm.ids().next()), ErrorResponses.meta(request));
+        RunLeaderRequests.Run.of(
+            new TaskId(swarm.ids().next()), ErrorResponses.commandMeta(request));
     leaderRequests.create(run, request.variable("id"), revision, runRequest);
     RunSession session = awaitPlacement(new RunTask(swarm.view(), leaderRequests, run), runRequest);
     SessionKey key = new SessionKey(request.principal().subject(), run.task().value());

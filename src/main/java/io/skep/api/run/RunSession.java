@@ -3,7 +3,7 @@ package io.skep.api.run;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.message.Duplex;
 import io.skep.entity.task.Task;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.TaskState;
 import io.skep.orchestrator.oneoff.RunOutcome;
 import io.skep.orchestrator.oneoff.RunRequest;
@@ -43,7 +43,7 @@ final class RunSession {
   private final AtomicReference<List<Long>> unsentSize;
   private volatile @Nullable Duplex input;
   private @Nullable OutputCopier output;
-  private volatile boolean incomplete;
+  private volatile boolean streamsIncomplete;
   private volatile boolean signalled;
 
   RunSession(RunTask task, RunRequest request, RunContainer container, String node) {
@@ -63,8 +63,8 @@ final class RunSession {
           .flatMap(
               it ->
                   new LocalData(task.view())
-                          .keptVolumes()
-                          .namesForSlot(OneOff.ownerName(it.serviceName()), it.slot())
+                          .retainedVolumes()
+                          .namesForSlot(OneOffNames.originName(it.serviceName()), it.slot())
                           .stream())
           .forEach(
               volume ->
@@ -81,12 +81,12 @@ final class RunSession {
         failure = new RunOutcome(null, e.message());
       }
       RunOutcome outcome =
-          task.outcome().map(it -> signalled ? it.afterOwnSignal() : it).orElse(failure);
+          task.outcome().map(it -> signalled ? it.withoutStopError() : it).orElse(failure);
       task.remove();
       task.close();
       if (outcome != null) {
         client.sendEnded(
-            incomplete && outcome.error() == null
+            streamsIncomplete && outcome.error() == null
                 ? new RunOutcome(outcome.exitCode(), CONNECTION_LOST)
                 : outcome);
       }
@@ -167,7 +167,7 @@ final class RunSession {
       done = RunTask.await(timeout, () -> last.hasEnded() || client.isClosed());
     } while (!done && !timeout.isZero() && !last.isSilentFor(timeout));
     if (!last.endedCleanly() || (outputEndedEarly && outlivedOutput(last))) {
-      incomplete = true;
+      streamsIncomplete = true;
     }
   }
 
@@ -195,13 +195,13 @@ final class RunSession {
       if (container.endedAt().isEmpty()) {
         // Reattach stdin only for a TTY, because the Docker Engine has closed any other stdin.
         disconnect();
-        incomplete = true;
+        streamsIncomplete = true;
         connect(client, request.attachStdin() && request.tty());
         client.sendNotice("connected to " + node + " again");
       }
     } catch (ApiException e) {
-      if (!incomplete && !ended.endedCleanly()) {
-        incomplete = true;
+      if (!streamsIncomplete && !ended.endedCleanly()) {
+        streamsIncomplete = true;
         client.sendNotice("lost the connection to " + node + ", where the command may go on");
       }
     }
@@ -266,7 +266,7 @@ final class RunSession {
     } catch (IOException e) {
       // A tunnel to another node accepts even unread input, so this error means it broke.
       if (!container.isLocal()) {
-        incomplete = true;
+        streamsIncomplete = true;
       }
       throw new ApiException(409, "the input is closed: " + e.getMessage());
     }

@@ -26,13 +26,13 @@ final class RunTask implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RunTask.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
-  private final LiveView live;
+  private final LiveView liveView;
   private final RunLeaderRequests leaderRequests;
   private final RunLeaderRequests.Run run;
   private volatile boolean closed;
 
-  RunTask(LiveView live, RunLeaderRequests leaderRequests, RunLeaderRequests.Run run) {
-    this.live = live;
+  RunTask(LiveView liveView, RunLeaderRequests leaderRequests, RunLeaderRequests.Run run) {
+    this.liveView = liveView;
     this.leaderRequests = leaderRequests;
     this.run = run;
   }
@@ -42,7 +42,7 @@ final class RunTask implements AutoCloseable {
   }
 
   SwarmView view() {
-    return live.current();
+    return liveView.current();
   }
 
   Optional<Task> current() {
@@ -60,7 +60,7 @@ final class RunTask implements AutoCloseable {
                 Optional.of(
                         new RunOutcome(
                             null, "the outcome of the command is unknown: this manager stops"))
-                    .filter(_ -> live.isClosed()));
+                    .filter(_ -> liveView.isClosed()));
   }
 
   boolean isOver() {

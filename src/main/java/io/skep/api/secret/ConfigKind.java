@@ -30,7 +30,7 @@ public final class ConfigKind implements PayloadKind<ConfigId> {
   }
 
   @Override
-  public String goName() {
+  public String goTypeName() {
     return "ConfigSpec";
   }
 

@@ -27,7 +27,7 @@ public interface PayloadKind<K extends Comparable<K>> {
   boolean showsPayload();
 
   /** The name of the spec's type in Docker's Go code, which appears in error messages. */
-  String goName();
+  String goTypeName();
 
   Set<String> supportedFilters();
 

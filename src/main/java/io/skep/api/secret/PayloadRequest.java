@@ -28,7 +28,7 @@ record PayloadRequest(
     } catch (ApiException invalid) {
       String recordName = PayloadRequest.class.getSimpleName();
       throw new ApiException(
-          invalid.status(), invalid.message().replace(recordName, kind.goName()));
+          invalid.status(), invalid.message().replace(recordName, kind.goTypeName()));
     }
   }
 

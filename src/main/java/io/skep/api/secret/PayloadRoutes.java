@@ -2,7 +2,7 @@ package io.skep.api.secret;
 
 import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -43,9 +43,9 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}");
 
   private final PayloadKind<K> kind;
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public PayloadRoutes(PayloadKind<K> kind, Gate gate) {
+  public PayloadRoutes(PayloadKind<K> kind, ManagerGate gate) {
     this.kind = kind;
     this.gate = gate;
   }
@@ -53,17 +53,17 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   public void addTo(Router.Builder routes) {
     String path = "/" + kind.entityKind() + "s";
     routes
-        .get(path, gate.ofView(this::list))
+        .get(path, gate.withView(this::list))
         .post(path + "/create", this::create)
-        .get(path + "/{id}", gate.ofView(this::inspect))
-        .delete(path + "/{id}", Mutations.ofObject(gate, kind.entityKind(), this::remove))
+        .get(path + "/{id}", gate.withView(this::inspect))
+        .delete(path + "/{id}", Mutations.handlerFor(gate, kind.entityKind(), this::remove))
         .post(path + "/{id}/update", this::update);
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     // A malformed parameter gets status 500.
     FilterSet filters = new FilterSet(request.filters(500)).requireKnown(kind.supportedFilters());
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Kind accessKind = kind.entityKind() == EntityKind.SECRET ? Kind.SECRET : Kind.CONFIG;
     var found =
         kind.all(source.get()).entrySet().stream()
@@ -87,7 +87,10 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     SealedPayload stored = entry.value();
     byte[] payload =
         kind.showsPayload()
-            ? swarm.secrets().decryptPayload(persistenceId(id), stored.sealed()).orElse(new byte[0])
+            ? swarm
+                .secretBox()
+                .decryptPayload(persistenceId(id), stored.sealed())
+                .orElse(new byte[0])
             : new byte[0];
     return DockerMapper.write(
         json -> {
@@ -116,7 +119,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Found<K, SealedPayload> found = kind.find(source.get(), request.variable("id"));
     return CompletableFuture.completedFuture(
         JsonResponses.one(json(swarm, found.id(), found.entry())));
@@ -127,7 +130,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   private CompletionStage<ApiResponse> create(ApiRequest request) {
     PayloadRequest sent = PayloadRequest.read(request.json(), kind);
     byte[] payload = sent.payload();
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     PayloadSpec spec = kind.storedSpec(sent.spec());
     if (spec.templating() != null && !request.version().atLeast(1, 37)) {
       throw new ApiException(
@@ -137,13 +140,13 @@ public final class PayloadRoutes<K extends Comparable<K>> {
               + request.version());
     }
     String name = Objects.requireNonNullElse(spec.name(), "");
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         kind.entityKind(),
         name,
         () -> {
-          ErrorResponses.require(kind.validate(spec, payload.length));
+          ErrorResponses.throwIfRejected(kind.validate(spec, payload.length));
           return requireDriver(swarm, spec).thenCompose(_ -> store(swarm, request, spec, payload));
         });
   }
@@ -158,15 +161,19 @@ public final class PayloadRoutes<K extends Comparable<K>> {
             .secretDrivers()
             .checkEnabled(name)
             .thenAccept(
-                problem -> ErrorResponses.require(problem.map(why -> why.toSpecFault(name))));
+                problem ->
+                    ErrorResponses.throwIfRejected(problem.map(why -> why.toSpecFault(name))));
   }
 
   private CompletionStage<ApiResponse> store(
       ActiveSwarm swarm, ApiRequest request, PayloadSpec spec, byte[] payload) {
     K id = kind.id(swarm.ids().next());
-    SealedBytes sealed = swarm.secrets().sealPayload(persistenceId(id), payload);
+    SealedBytes sealed = swarm.secretBox().sealPayload(persistenceId(id), payload);
     return kind.execute(
-            swarm.commands(), id, new CreatePayload(spec, sealed), ErrorResponses.meta(request))
+            swarm.commands(),
+            id,
+            new CreatePayload(spec, sealed),
+            ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> ApiResponse.json(201, new Created(id.toString())));
   }
@@ -178,9 +185,9 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     if (!VERSION.matcher(version).matches()) {
       throw new ApiException(400, "invalid " + kind.entityKind() + " version");
     }
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String nameOrId = request.variable("id");
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         kind.entityKind(),
@@ -195,7 +202,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
                   swarm.commands(),
                   found.id(),
                   new UpdatePayload(newSpec, stored.revision()),
-                  ErrorResponses.meta(request))
+                  ErrorResponses.commandMeta(request))
               .thenAccept(ErrorResponses::requireDone)
               .thenApply(_ -> ApiResponse.empty(200));
         });
@@ -207,7 +214,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
     boolean changed =
         payload.length > 0
             && !swarm
-                .secrets()
+                .secretBox()
                 .decryptPayload(persistenceId(id), stored.sealed())
                 .filter(current -> Arrays.equals(current, payload))
                 .isPresent();
@@ -219,7 +226,8 @@ public final class PayloadRoutes<K extends Comparable<K>> {
   private CompletionStage<ApiResponse> remove(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     K id = kind.find(swarm.view().current(), nameOrId).id();
-    return kind.execute(swarm.commands(), id, new RemovePayload(), ErrorResponses.meta(request))
+    return kind.execute(
+            swarm.commands(), id, new RemovePayload(), ErrorResponses.commandMeta(request))
         .thenApply(
             commandResult -> {
               ErrorResponses.requireRemoved(

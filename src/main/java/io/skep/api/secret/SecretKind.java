@@ -30,7 +30,7 @@ public final class SecretKind implements PayloadKind<SecretId> {
   }
 
   @Override
-  public String goName() {
+  public String goTypeName() {
     return "SecretSpec";
   }
 

@@ -28,7 +28,7 @@ import io.skep.model.LeftData;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.spec.UpdateStatus;
@@ -73,24 +73,27 @@ public final class DryRun {
     specs
         .values()
         .forEach(
-            each -> ErrorResponses.require(LimitRules.checkAlone(swarm.limits(), view, id, each)));
+            each ->
+                ErrorResponses.throwIfRejected(
+                    LimitRules.checkPerService(swarm.limits(), view, id, each)));
     List<ServiceEvent> events = events(view, id, before, command);
     return swarm
-        .questions()
+        .queryPools()
         .submit(
             QueryPools.Kind.PLANS,
             request,
             () -> {
-              ErrorResponses.require(LimitRules.checkTogether(swarm.limits(), view, specs));
+              ErrorResponses.throwIfRejected(
+                  LimitRules.checkSwarmTotals(swarm.limits(), view, specs));
               Forecast.Outcome outcome =
                   Forecast.of(
                       view,
                       id,
                       events,
-                      ErrorResponses.meta(request),
+                      ErrorResponses.commandMeta(request),
                       () -> new TaskId(swarm.ids().next()),
-                      swarm.questions().planBudget(request));
-              Masking masking = Masking.unless(request.query().flag("reveal"));
+                      swarm.queryPools().planBudget(request));
+              SecretMasking masking = SecretMasking.unlessRevealed(request.query().flag("reveal"));
               return ApiResponse.json(
                   200,
                   ApprovalHeader.markIfApprovalNeeded(
@@ -102,7 +105,7 @@ public final class DryRun {
   public static ObjectNode effects(SwarmView view, ServiceId id, Forecast.Outcome outcome) {
     Service service = view.service(id).orElseThrow().value();
     return new DryRun(view, id, service, outcome)
-        .json(Masking.ON)
+        .json(SecretMasking.ON)
         .retain("service", "moves", "tasks", "seconds", "whole");
   }
 
@@ -117,11 +120,11 @@ public final class DryRun {
     return switch (new ServiceDecider(id.value())
         .decide(before, ServiceRules.forStorageFormat(view, command))) {
       case Decision.Accepted<ServiceEvent> accepted -> accepted.events();
-      case Decision.Refused<ServiceEvent> refused -> throw ErrorResponses.of(refused.why());
+      case Decision.Refused<ServiceEvent> refused -> throw ErrorResponses.of(refused.rejection());
     };
   }
 
-  private ObjectNode json(Masking masking) {
+  private ObjectNode json(SecretMasking masking) {
     Service after = outcome.finalView().service(id).map(Versioned::value).orElseThrow();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("dryRun", true);
@@ -143,9 +146,9 @@ public final class DryRun {
       json.put("told", Difference.summary(differences)); // The changes in one line, for people.
       json.set("differences", Difference.json(differences));
     }
-    json.set("moves", moves());
+    json.set("moves", startsAndStops());
     json.set("tasks", tasks());
-    DataRisks.warnings(view, after.spec())
+    DataRisks.planWarnings(view, after.spec())
         .forEach(warning -> json.withArrayProperty("warnings").add(warning));
     UpdateStatus status = after.updateStatus();
     if (status != null) {
@@ -168,25 +171,25 @@ public final class DryRun {
     return duration.toMillis() / (double) MILLIS_PER_SECOND;
   }
 
-  private ArrayNode moves() {
+  private ArrayNode startsAndStops() {
     ArrayNode array = JsonNodeFactory.instance.arrayNode();
-    for (Forecast.Action move : outcome.actions()) {
+    for (Forecast.Action action : outcome.actions()) {
       ObjectNode json = array.addObject();
-      boolean start = move.kind() == Forecast.Action.Kind.START;
-      json.put("after", seconds(move.after())); // Since the change.
+      boolean start = action.kind() == Forecast.Action.Kind.START;
+      json.put("after", seconds(action.delay())); // Since the change.
       json.put("action", start ? "start" : "stop");
-      json.put("slot", move.slot());
-      if (move.canary()) {
+      json.put("slot", action.slot());
+      if (action.canary()) {
         json.put("canary", true);
       }
-      if (view.tasks().containsKey(move.task())) {
-        json.put("task", move.task().value());
+      if (view.tasks().containsKey(action.task())) {
+        json.put("task", action.task().value());
       }
-      writeNode(json, move.node());
-      if (!move.leftBehind().isEmpty()) {
-        json.put("warning", LeftData.describe(move.leftBehind()));
+      writeNode(json, action.node());
+      if (!action.volumesLeftBehind().isEmpty()) {
+        json.put("warning", LeftData.describe(action.volumesLeftBehind()));
         ArrayNode left = json.putArray("leftBehind");
-        for (LeftData each : move.leftBehind()) {
+        for (LeftData each : action.volumesLeftBehind()) {
           left.addObject()
               .put("volume", each.volume())
               .put("node", each.node().value())

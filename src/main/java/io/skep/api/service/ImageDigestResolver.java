@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -33,15 +33,15 @@ public final class ImageDigestResolver {
   private static final Pattern IMMUTABLE = Pattern.compile(".*@.*|(?:sha256:)?[0-9a-f]{64}");
 
   private final RegistryLookup registryLookup;
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public ImageDigestResolver(RegistryLookup registryLookup, Gate gate) {
+  public ImageDigestResolver(RegistryLookup registryLookup, ManagerGate gate) {
     this.registryLookup = registryLookup;
     this.gate = gate;
   }
 
   /** Wraps a handler to pin the image to its digest, or else add a warning to the response. */
-  public Handler pinning(Handler handler) {
+  public Handler withPinnedImage(Handler handler) {
     return request ->
         needsPinning(request) ? pinAndHandle(request, handler) : handler.handle(request);
   }
@@ -54,7 +54,7 @@ public final class ImageDigestResolver {
   }
 
   private CompletionStage<ApiResponse> pinAndHandle(ApiRequest request, Handler handler) {
-    gate.manager();
+    gate.activeSwarm();
     JsonNode spec = request.json();
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("");
     if (image.isEmpty()
@@ -87,20 +87,20 @@ public final class ImageDigestResolver {
     if (!sent.isEmpty() || !request.variables().containsKey("id")) {
       return sent;
     }
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     try {
       Sealed stored =
           ObjectLookup.service(swarm.view().current(), request.variable("id"))
               .value()
               .registryAuth();
-      return stored == null ? "" : swarm.secrets().decrypt(stored);
+      return stored == null ? "" : swarm.secretBox().decrypt(stored);
     } catch (ApiException missing) {
       return ""; // the handler will report the error
     }
   }
 
   private static ApiResponse withWarning(ApiResponse response, String image) {
-    if (response.status() / 100 != 2 || !(response.body() instanceof ApiResponse.Whole whole)) {
+    if (response.status() / 100 != 2 || !(response.body() instanceof ApiResponse.InMemory whole)) {
       return response;
     }
     try {
@@ -122,7 +122,7 @@ public final class ImageDigestResolver {
             response.status(),
             response.contentType(),
             response.headers(),
-            new ApiResponse.Whole(body));
+            new ApiResponse.InMemory(body));
       }
       return response;
     } catch (IOException malformed) {

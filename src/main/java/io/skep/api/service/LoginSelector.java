@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * instance per API request.
  */
 public final class LoginSelector {
-  private final SecretBox secrets;
-  private final LoginCheck registries;
+  private final SecretBox secretBox;
+  private final LoginCheck loginCheck;
   private final Map<List<String>, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
 
   public LoginSelector(ActiveSwarm swarm) {
-    this.secrets = swarm.secrets();
-    this.registries = swarm.logins();
+    this.secretBox = swarm.secretBox();
+    this.loginCheck = swarm.loginCheck();
   }
 
   /** The chosen login; {@code warnings} explain why it is not the requested one. */
@@ -44,8 +44,8 @@ public final class LoginSelector {
   }
 
   private Choice choose(String image, @Nullable Sealed requested, List<Sealed> fallbacks) {
-    String requestedText = requested == null ? "" : secrets.decrypt(requested);
-    List<String> others = fallbacks.stream().map(secrets::decrypt).toList();
+    String requestedText = requested == null ? "" : secretBox.decrypt(requested);
+    List<String> others = fallbacks.stream().map(secretBox::decrypt).toList();
     String chosen =
         LoginChoice.choose(image, requestedText, others, login -> verdict(image, login));
     if (chosen.equals(requestedText)) {
@@ -65,7 +65,7 @@ public final class LoginSelector {
             List.of(image, login),
             _ ->
                 CompletableFuture.supplyAsync(
-                    () -> registries.check(image, login), Thread::startVirtualThread))
+                    () -> loginCheck.check(image, login), Thread::startVirtualThread))
         .join();
   }
 }

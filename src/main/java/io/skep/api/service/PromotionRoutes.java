@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -40,9 +40,9 @@ public final class PromotionRoutes {
   /** The body field in which access control maps service IDs to the revisions it authorized. */
   public static final String AUTHORIZED_REVISIONS_FIELD = "judged";
 
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public PromotionRoutes(Gate gate) {
+  public PromotionRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -52,7 +52,7 @@ public final class PromotionRoutes {
   }
 
   private Handler handler(Mutations.ObjectMutation promotion) {
-    Handler handler = Mutations.ofObject(gate, EntityKind.SERVICE, promotion);
+    Handler handler = Mutations.handlerFor(gate, EntityKind.SERVICE, promotion);
     return gate.onLeaderWithDryRun(handler, handler);
   }
 
@@ -128,7 +128,7 @@ public final class PromotionRoutes {
           ApiResponse.json(
               200, ApprovalHeader.markIfApprovalNeeded(request, result.put("dryRun", true))));
     }
-    Meta meta = ErrorResponses.meta(request);
+    Meta meta = ErrorResponses.commandMeta(request);
     return CompletableFuture.allOf(
             commands.entrySet().stream()
                 .map(each -> swarm.commands().service(each.getKey(), each.getValue(), meta))
@@ -141,8 +141,8 @@ public final class PromotionRoutes {
     Service service = view.service(id).orElseThrow().value();
     if (new ServiceDecider(id.value()).decide(service, command)
         instanceof Decision.Refused<ServiceEvent> refused) {
-      throw ErrorResponses.of(refused.why());
+      throw ErrorResponses.of(refused.rejection());
     }
-    ErrorResponses.require(CanaryRules.checkPromotion(view, id));
+    ErrorResponses.throwIfRejected(CanaryRules.checkPromotion(view, id));
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -37,9 +37,9 @@ public final class RebalanceRoutes {
   /** The body field in which access control lists the services that may be rebalanced, by ID. */
   public static final String ALLOWED_SERVICES_FIELD = "among";
 
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public RebalanceRoutes(Gate gate) {
+  public RebalanceRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -48,13 +48,13 @@ public final class RebalanceRoutes {
         "/skep/v1/rebalance",
         gate.onLeader(
             request ->
-                gate.manager()
-                    .questions()
+                gate.activeSwarm()
+                    .queryPools()
                     .submit(QueryPools.Kind.PLANS, request, () -> rebalance(request))));
   }
 
   private ApiResponse rebalance(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView initialView = swarm.view().current();
     List<ServiceId> requested =
         request
@@ -64,7 +64,7 @@ public final class RebalanceRoutes {
             .map(name -> ObjectLookup.service(initialView, name.asText()).id())
             .distinct()
             .toList();
-    Meta meta = ErrorResponses.meta(request);
+    Meta meta = ErrorResponses.commandMeta(request);
     DisplayNames names = new DisplayNames(initialView);
     ObjectNode result = Json.object();
     ArrayNode moves = result.putArray("moves");
@@ -76,14 +76,14 @@ public final class RebalanceRoutes {
             : requested) {
       request.requireConnected();
       Service service = initialView.service(id).orElseThrow().value();
-      Optional<String> skipReason = Rebalancing.obstacle(initialView, id, !requested.isEmpty());
-      ForecastBudget effort = swarm.questions().planBudget(request);
+      Optional<String> skipReason = Rebalancing.skipReason(initialView, id, !requested.isEmpty());
+      ForecastBudget budget = swarm.queryPools().planBudget(request);
       Rebalancing plan =
           skipReason.isPresent()
               ? null
-              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), effort)
+              : Rebalancing.of(view, id, meta, () -> new TaskId(swarm.ids().next()), budget)
                   .orElse(null);
-      if (plan == null && !effort.shouldContinue().getAsBoolean()) {
+      if (plan == null && !budget.shouldContinue().getAsBoolean()) {
         skipReason =
             Optional.of("its plan takes too long; see the setting " + Limit.PLAN_TIME.setting());
       }
@@ -113,7 +113,7 @@ public final class RebalanceRoutes {
                         + LeftData.describe(move.leftBehind()));
           }
         }
-        view = plan.end(); // the next plan builds on this one
+        view = plan.viewAfter(); // the next plan builds on this one
       }
     }
     return ApiResponse.json(200, ApprovalHeader.markIfApprovalNeeded(request, result));

@@ -3,7 +3,7 @@ package io.skep.api.service;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -24,9 +24,9 @@ import io.skep.model.Decision;
 import io.skep.model.EntityKind;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.fault.SpecFault;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.orchestrator.data.DataRisks;
@@ -47,16 +47,16 @@ public final class ServiceChanges {
   private static final Set<String> REGISTRY_AUTH_SOURCES = Set.of("", "spec", "previous-spec");
   private static final Set<String> PREDEFINED_NETWORKS =
       Set.of("ingress", "host", "bridge", "none");
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  ServiceChanges(Gate gate) {
+  ServiceChanges(ManagerGate gate) {
     this.gate = gate;
   }
 
   CompletionStage<ApiResponse> create(ApiRequest request) {
     ServiceSpec sent = ServiceWrite.parseSpec(request);
-    ActiveSwarm swarm = gate.manager();
-    return Mutations.run(
+    ActiveSwarm swarm = gate.activeSwarm();
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.SERVICE,
@@ -80,9 +80,9 @@ public final class ServiceChanges {
   CompletionStage<ApiResponse> update(ApiRequest request) {
     ServiceSpec sent = ServiceWrite.parseSpec(request);
     Versions.parse(request, "service"); // As in Docker, a malformed version is reported first.
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String nameOrId = request.variable("id");
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.SERVICE,
@@ -98,7 +98,7 @@ public final class ServiceChanges {
   public static Found<ServiceId, Service> checkUpdate(
       ApiRequest request, SwarmView view, String nameOrId, ServiceSpec sent) {
     rejectLegacyNetworks(sent);
-    ErrorResponses.require(ServiceSpecs.validateSyntax(sent));
+    ErrorResponses.throwIfRejected(ServiceSpecs.validateSyntax(sent));
     Found<ServiceId, Service> found = ObjectLookup.service(view, nameOrId);
     requireValidOptions(request, found.value());
     validatedSpec(view, sent, found);
@@ -120,18 +120,18 @@ public final class ServiceChanges {
   private static CompletionStage<ApiResponse> send(
       ActiveSwarm swarm, ApiRequest request, ServiceWrite write) {
     // Warn that other registry credentials were used only if the client sent its own.
-    boolean warns = ServiceWrite.sentAuth(request).isPresent();
+    boolean clientSentAuth = ServiceWrite.sentAuth(request).isPresent();
     return new LoginSelector(swarm)
-        .select(write.requestedSpec().image(), write.login(), write.fallbackLogins())
+        .select(write.requestedSpec().image(), write.commandAuth(), write.fallbackAuths())
         .thenCompose(
             choice ->
-                Objects.equals(choice.login(), write.login())
+                Objects.equals(choice.login(), write.commandAuth())
                     ? send(swarm, request, write, List.of())
                     : send(
                         swarm,
                         request,
-                        write.withLogin(choice.login()),
-                        warns ? choice.warnings() : List.of()));
+                        write.withAuth(choice.login()),
+                        clientSentAuth ? choice.warnings() : List.of()));
   }
 
   private static CompletionStage<ApiResponse> send(
@@ -142,7 +142,7 @@ public final class ServiceChanges {
     SwarmView before = swarm.view().current();
     return swarm
         .commands()
-        .service(write.id(), write.command(), ErrorResponses.meta(request))
+        .service(write.id(), write.command(), ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenApply(_ -> response(swarm, before, write, loginWarnings));
   }
@@ -171,12 +171,12 @@ public final class ServiceChanges {
     ServiceSpec spec = validatedSpec(view, sent, before);
     Service service = before.value();
     UpdateService update =
-        new UpdateService(spec, service.revision(), null, ServiceWrite.source(sent));
+        new UpdateService(spec, service.revision(), null, ServiceWrite.specSource(sent));
     if (new ServiceDecider(before.id().value()).decide(service, update)
         instanceof Decision.Refused<ServiceEvent> refused) {
-      throw ErrorResponses.of(refused.why());
+      throw ErrorResponses.of(refused.rejection());
     }
-    return AutomatedSpecs.updated(service, update);
+    return AutomatedSpecs.afterUpdate(service, update);
   }
 
   public static ApiResponse updateResponse() {
@@ -211,12 +211,12 @@ public final class ServiceChanges {
     if (before != null && ServiceNetworks.changesLegacyField(before.value().spec(), spec)) {
       throw migrationRequired();
     }
-    ErrorResponses.require(
+    ErrorResponses.throwIfRejected(
         ServiceSpecs.validate(before == null ? null : before.value().spec(), spec));
-    ErrorResponses.require(TemplateChecks.firstError(spec));
-    SocketLabels socket = SocketLabels.of(spec);
-    if (before == null || !socket.equals(SocketLabels.of(before.value().spec()))) {
-      ErrorResponses.require(socket.checkRole(view.policy().roleNames()));
+    ErrorResponses.throwIfRejected(TemplateChecks.firstError(spec));
+    DockerSocketLabels socket = DockerSocketLabels.of(spec);
+    if (before == null || !socket.equals(DockerSocketLabels.of(before.value().spec()))) {
+      ErrorResponses.throwIfRejected(socket.checkRole(view.policy().roleNames()));
     }
     return ServiceSpecs.forCommand(sent, spec);
   }

@@ -45,9 +45,9 @@ public final class ServiceJson {
     Service service = entry.value();
     json.writeStartObject();
     MetaJson.write(json, id.value(), entry.index(), service.createdAt(), service.updatedAt());
-    json.writeObjectField("Spec", StrictFields.forDisplay(spec));
+    json.writeObjectField("Spec", StrictFields.asInDockerApi(spec));
     if (service.previousSpec() != null) {
-      json.writeObjectField("PreviousSpec", StrictFields.forDisplay(service.previousSpec()));
+      json.writeObjectField("PreviousSpec", StrictFields.asInDockerApi(service.previousSpec()));
     }
     writeEndpoint(json, service.spec().endpointSpec(), addresses);
     if (service.updateStatus() != null) {

@@ -2,7 +2,7 @@ package io.skep.api.service;
 
 import io.skep.access.Kind;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -33,30 +33,30 @@ import java.util.function.Supplier;
 public final class ServiceRoutes {
   private static final Set<String> FILTERS = Set.of("id", "name", "label", "mode", "runtime");
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final RenderCache<ServiceId, Service> cache = new RenderCache<>(ServiceJson::render);
 
-  public ServiceRoutes(Gate gate) {
+  public ServiceRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public void addTo(Router.Builder routes) {
     ServiceChanges changes = new ServiceChanges(gate);
     routes
-        .get("/services", gate.ofView(this::list))
+        .get("/services", gate.withView(this::list))
         .post("/services/create", changes::create)
-        .get("/services/{id}", gate.ofView(this::inspect))
+        .get("/services/{id}", gate.withView(this::inspect))
         .delete(
-            "/services/{id}", Mutations.ofObject(gate, EntityKind.SERVICE, ServiceRoutes::remove))
+            "/services/{id}", Mutations.handlerFor(gate, EntityKind.SERVICE, ServiceRoutes::remove))
         .post("/services/{id}/update", changes::update);
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
     FilterSet filters = new FilterSet(request.filters(400)).requireKnown(FILTERS);
-    boolean status = request.version().atLeast(1, 41) && parseFlag(request, "status");
+    boolean withStatus = request.version().atLeast(1, 41) && parseFlag(request, "status");
     SwarmView view = source.get();
     List<Map.Entry<ServiceId, Versioned<Service>>> services =
-        cache.inOrder(view.services()).stream()
+        cache.sortedById(view.services()).stream()
             .filter(each -> request.canRead(Kind.SERVICE, labels(each.getValue().value())))
             .filter(each -> matchesFilters(filters, each.getKey(), each.getValue().value()))
             .toList();
@@ -67,9 +67,9 @@ public final class ServiceRoutes {
               ServiceId id = each.getKey();
               Service service = each.getValue().value();
               byte[] json =
-                  NewerFields.strip(
+                  NewerApiFields.strip(
                       cache.bytes(view, id, each.getValue()), service, request.version());
-              return status
+              return withStatus
                   ? ServiceJson.withStatus(json, ServiceStatus.of(view, id, service))
                   : json;
             }));
@@ -97,7 +97,7 @@ public final class ServiceRoutes {
             ? ServiceJson.renderWithDefaults(view, found.id(), found.entry())
             : cache.bytes(view, found.id(), found.entry());
     return CompletableFuture.completedFuture(
-        JsonResponses.one(NewerFields.strip(json, found.value(), request.version())));
+        JsonResponses.one(NewerApiFields.strip(json, found.value(), request.version())));
   }
 
   /** Parses a flag as Go does; other values are refused. */
@@ -124,7 +124,7 @@ public final class ServiceRoutes {
     ServiceId id = ObjectLookup.service(swarm.view().current(), nameOrId).id();
     return swarm
         .commands()
-        .service(id, new RemoveService(), ErrorResponses.meta(request))
+        .service(id, new RemoveService(), ErrorResponses.commandMeta(request))
         .thenApply(
             commandResult -> {
               ErrorResponses.requireRemoved(

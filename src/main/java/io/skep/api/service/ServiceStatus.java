@@ -46,7 +46,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     }
     return new ServiceStatus(
         running,
-        desiredCount(service.stable().spec().mode(), shouldRunCount),
+        desiredCount(service.withoutCanaries().spec().mode(), shouldRunCount),
         service.spec().runsToCompletion() ? completed : 0);
   }
 

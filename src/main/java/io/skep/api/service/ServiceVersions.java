@@ -15,7 +15,7 @@ final class ServiceVersions {
    * Returns the revision that the client's update is based on: the previous one if only a scheduled
    * run or an autoscaling has changed the service since the client read it, else the current one.
    */
-  static long seenRevision(ApiRequest request, Versioned<Service> entry) {
+  static long baseRevision(ApiRequest request, Versioned<Service> entry) {
     String text = request.query().text("version");
     long version = text.matches("\\d{1,18}") ? Long.parseLong(text) : entry.index();
     Automatic lastAutomatic = entry.value().automation().automatic();
@@ -31,7 +31,7 @@ final class ServiceVersions {
 
   /** Throws {@link ApiException} if the version is malformed, too old or too new. */
   static void require(ApiRequest request, Versioned<Service> entry) {
-    if (seenRevision(request, entry) == entry.value().revision()) {
+    if (baseRevision(request, entry) == entry.value().revision()) {
       Versions.requireCurrent(entry, Versions.parse(request, "service"));
     }
   }

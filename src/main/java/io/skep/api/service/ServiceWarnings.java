@@ -9,9 +9,9 @@ import io.skep.model.ConfigId;
 import io.skep.model.EntityKind;
 import io.skep.model.SecretId;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ConfigReference;
@@ -54,7 +54,7 @@ public final class ServiceWarnings {
   /** Returns the warnings for a spec, looking up its secrets and configs in {@code view}. */
   public static List<String> forSpec(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(WindowsOnlySettings.warnings(spec));
-    warnings.addAll(SocketLabels.warnings(spec));
+    warnings.addAll(DockerSocketLabels.warnings(spec));
     warnings.addAll(SkepLabels.warnings(spec));
     warnings.addAll(VolumeAdvice.warnings(view, spec));
     warnings.addAll(VolumeSharers.warnings(view, spec));
@@ -99,7 +99,7 @@ public final class ServiceWarnings {
     return stored == null || stored.value().spec().templating() == null
         ? Optional.empty()
         : swarm
-            .secrets()
+            .secretBox()
             .decryptPayload(persistenceId, stored.value().sealed())
             .flatMap(bytes -> Template.findSyntaxError(new String(bytes, StandardCharsets.UTF_8)));
   }

@@ -15,8 +15,8 @@ import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.RevertService;
 import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceCommand.UpdateService.Source;
 import io.skep.entity.service.ServiceDecider;
@@ -35,7 +35,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.model.spec.validation.ServiceSpecs;
 import io.skep.model.spec.validation.StrictFields;
 import io.skep.state.LocalData;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Objects;
@@ -52,16 +52,16 @@ import org.jspecify.annotations.Nullable;
  * @param old the service before the request; null for a new service
  * @param requestedSpec the spec that permissions and approvals apply to. It has no replica count if
  *     the autoscaler sets that, so that a scaling does not invalidate an approval.
- * @param credentialOwners the specs whose stored credentials may be reused for the new spec
- * @param fallbackLogins credentials to try if the registry refuses those in the command
+ * @param authOwners the specs whose stored credentials may be reused for the new spec
+ * @param fallbackAuths credentials to try if the registry refuses those in the command
  */
 public record ServiceWrite(
     ServiceId id,
     @Nullable Service old,
     ServiceCommand command,
     ServiceSpec requestedSpec,
-    List<ServiceSpec> credentialOwners,
-    List<Sealed> fallbackLogins) {
+    List<ServiceSpec> authOwners,
+    List<Sealed> fallbackAuths) {
   /** Parses the body; throws {@link ApiException} 400 if it is not a service spec. */
   public static ServiceSpec parseSpec(ApiRequest request) {
     return DockerMapper.serviceSpec(request.json(), request.version());
@@ -71,7 +71,7 @@ public record ServiceWrite(
   public static ServiceWrite ofCreate(
       ApiRequest request, ActiveSwarm swarm, SwarmView view, ServiceSpec sent, String name) {
     ServiceSpec stored = toStoredSpec(view, sent, name);
-    Sealed auth = sentAuth(request).map(swarm.secrets()::seal).orElse(null);
+    Sealed auth = sentAuth(request).map(swarm.secretBox()::seal).orElse(null);
     var create = new CreateService(ServiceSpecs.forCommand(sent, stored), auth);
     return new ServiceWrite(
         new ServiceId(swarm.ids().next()), null, create, stored, List.of(), List.of());
@@ -85,12 +85,12 @@ public record ServiceWrite(
       Found<ServiceId, Service> found,
       ServiceSpec sent) {
     Service old = found.value();
-    long seenRevision = ServiceVersions.seenRevision(request, found.entry());
+    long seenRevision = ServiceVersions.baseRevision(request, found.entry());
     if (isRollback(request)) {
-      boolean keepsLogin = RollbackLogin.keepsCurrent(view, found.id());
+      boolean keepsAuth = RollbackCredentials.keepsCurrent(view, found.id());
       return rollback(
           found,
-          new RollBackService(seenRevision, manualRollback(request), keepsLogin),
+          new RollBackService(seenRevision, manualRollback(request), keepsAuth),
           Objects.requireNonNullElse(old.previousSpec(), old.spec()),
           null);
     }
@@ -100,57 +100,59 @@ public record ServiceWrite(
             ServiceSpecs.forCommand(sent, stored),
             seenRevision,
             registryAuth(request, swarm, old),
-            source(sent));
+            specSource(sent));
     boolean keepsReplicas =
         AutomatedSpecs.staysAutoscaled(old, stored)
             && AutomatedSpecs.requestedReplicas(old, update) == null;
     ServiceSpec requestedSpec = keepsReplicas ? withoutReplicas(stored) : stored;
     List<Sealed> fallbacks =
-        RollbackLogin.isUnchanged(old, update.registryAuth(), stored.image())
+        RollbackCredentials.isUnchanged(old, update.registryAuth(), stored.image())
             ? List.of()
-            : RollbackLogin.credentialsFor(old, stored.image());
+            : RollbackCredentials.credentialsFor(old, stored.image());
     return new ServiceWrite(
-        found.id(), old, update, requestedSpec, credentialOwners(request, old), fallbacks);
+        found.id(), old, update, requestedSpec, authOwners(request, old), fallbacks);
   }
 
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
-    boolean keepsLogin = RollbackLogin.keepsCurrent(view, found.id(), revision.spec());
-    ServiceSpec spec = StoppedLabel.started(revision.spec());
+    boolean keepsAuth = RollbackCredentials.keepsCurrent(view, found.id(), revision.spec());
+    ServiceSpec spec = StoppedLabel.removeFrom(revision.spec());
     var revert =
-        new RevertService(
+        new RollBackToRevision(
             spec,
             revision.number(),
-            ServiceVersions.seenRevision(request, found.entry()),
+            ServiceVersions.baseRevision(request, found.entry()),
             manualRollback(request),
-            keepsLogin ? found.value().registryAuth() : revision.registryAuth());
+            keepsAuth ? found.value().registryAuth() : revision.registryAuth());
     return rollback(found, revert, spec, revision.registryAuth());
   }
 
   /** Returns the registry credentials that the command gives an existing service. */
-  @Nullable Sealed login() {
-    if (command instanceof RollBackService back && old != null) {
-      return back.keepsLogin() ? old.registryAuth() : old.previousRegistryAuth();
+  @Nullable Sealed commandAuth() {
+    if (command instanceof RollBackService rollback && old != null) {
+      return rollback.keepsRegistryAuth() ? old.registryAuth() : old.previousRegistryAuth();
     }
-    if (command instanceof RevertService revert) {
+    if (command instanceof RollBackToRevision revert) {
       return revert.registryAuth();
     }
     return command instanceof UpdateService update ? update.registryAuth() : null;
   }
 
-  /** Returns a copy whose command uses these credentials, one of {@link #fallbackLogins}. */
-  ServiceWrite withLogin(@Nullable Sealed login) {
+  /** Returns a copy whose command uses these credentials, one of {@link #fallbackAuths}. */
+  ServiceWrite withAuth(@Nullable Sealed auth) {
     ServiceCommand changed = command;
     if (command instanceof RollBackService it && old != null) {
-      boolean keeps = Objects.equals(login, old.registryAuth());
+      boolean keeps = Objects.equals(auth, old.registryAuth());
       changed = new RollBackService(it.expectedRevision(), it.status(), keeps);
-    } else if (command instanceof RevertService it) {
+    } else if (command instanceof RollBackToRevision it) {
       changed =
-          new RevertService(it.spec(), it.revision(), it.expectedRevision(), it.status(), login);
+          new RollBackToRevision(
+              it.spec(), it.revision(), it.expectedRevision(), it.status(), auth);
     } else if (command instanceof UpdateService it) {
-      changed = new UpdateService(it.spec(), it.expectedRevision(), login, it.source(), it.rest());
+      changed =
+          new UpdateService(it.spec(), it.expectedRevision(), auth, it.source(), it.idleStatus());
     }
-    return new ServiceWrite(id, old, changed, requestedSpec, credentialOwners, List.of());
+    return new ServiceWrite(id, old, changed, requestedSpec, authOwners, List.of());
   }
 
   /** Returns the spec that takes effect, with the replicas and image that automation sets. */
@@ -161,7 +163,7 @@ public record ServiceWrite(
   /** Returns the permissions required in addition to {@code create} or {@code update}. */
   public List<Action> requiredActions(ReferenceResolver references) {
     return Stream.concat(
-            RequiredActions.toKeepCredentials(credentialOwners, requestedSpec).stream(),
+            RequiredActions.toKeepCredentials(authOwners, requestedSpec).stream(),
             RequiredActions.toDeploy(old == null ? null : old.spec(), requestedSpec, references)
                 .stream())
         .toList();
@@ -174,7 +176,7 @@ public record ServiceWrite(
         || !Objects.equals(update.registryAuth(), old.registryAuth())) {
       return false;
     }
-    boolean runsAgain = old.hasPaused() || old.spec().runsToCompletion();
+    boolean runsAgain = old.hasPausedUpdate() || old.spec().runsToCompletion();
     return new ServiceDecider(id.value()).decide(old, update)
             instanceof Accepted<ServiceEvent>(var events)
         && events.stream()
@@ -192,13 +194,13 @@ public record ServiceWrite(
   }
 
   /** Returns whether the client edited a spec that it had read, or declared one from scratch. */
-  static Source source(ServiceSpec sent) {
-    return ServiceSpecs.wasReadFromSwarm(sent) ? Source.EDITED : Source.DECLARED;
+  static Source specSource(ServiceSpec sent) {
+    return ServiceSpecs.wasReadFromSwarm(sent) ? Source.EDITED : Source.WHOLE_SPEC;
   }
 
   /** Returns the spec in its stored form; throws {@link ApiException} if that is impossible. */
   static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, String name) {
-    ErrorResponses.require(ServiceSpecs.validateSyntax(sent));
+    ErrorResponses.throwIfRejected(ServiceSpecs.validateSyntax(sent));
     return ServiceSpecs.normalize(ServiceNetworks.resolve(view, sent), name);
   }
 
@@ -208,8 +210,8 @@ public record ServiceWrite(
    */
   static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, Service old) {
     ServiceSpec spec = StrictFields.restoreStoredValues(toStoredSpec(view, sent, ""), old.spec());
-    return source(sent) == Source.DECLARED
-            && !new LocalData(view).keptVolumes().nonEmptyVolumes(old.name()).isEmpty()
+    return specSource(sent) == Source.WHOLE_SPEC
+            && !new LocalData(view).retainedVolumes().nonEmptyVolumes(old.name()).isEmpty()
         ? AnonymousVolumes.carryOverLabel(spec, old.spec())
         : spec;
   }
@@ -218,7 +220,7 @@ public record ServiceWrite(
       Found<ServiceId, Service> found,
       ServiceCommand command,
       ServiceSpec targetSpec,
-      @Nullable Sealed targetLogin) {
+      @Nullable Sealed targetAuth) {
     Service old = found.value();
     ServiceSpec requestedSpec =
         AutomatedSpecs.staysAutoscaled(old, targetSpec)
@@ -226,8 +228,8 @@ public record ServiceWrite(
             : AutomatedSpecs.forRollback(old, targetSpec);
     List<Sealed> fallbacks =
         Stream.concat(
-                RollbackLogin.credentialsFor(old, requestedSpec.image()).stream(),
-                Stream.ofNullable(targetLogin))
+                RollbackCredentials.credentialsFor(old, requestedSpec.image()).stream(),
+                Stream.ofNullable(targetAuth))
             .toList();
     return new ServiceWrite(found.id(), old, command, requestedSpec, List.of(), fallbacks);
   }
@@ -257,16 +259,16 @@ public record ServiceWrite(
       return usesPreviousAuth(request) ? old.previousRegistryAuth() : currentAuth;
     }
     // Reuse the old ciphertext: encrypting again gives other bytes, which look like a change.
-    return currentAuth != null && swarm.secrets().decrypt(currentAuth).equals(sent)
+    return currentAuth != null && swarm.secretBox().decrypt(currentAuth).equals(sent)
         ? currentAuth
-        : swarm.secrets().seal(sent);
+        : swarm.secretBox().seal(sent);
   }
 
   /**
    * Includes the current spec even if the previous credentials are requested, because {@link
    * ImageDigestResolver} looks up the image with the current ones.
    */
-  private static List<ServiceSpec> credentialOwners(ApiRequest request, Service old) {
+  private static List<ServiceSpec> authOwners(ApiRequest request, Service old) {
     if (sentAuth(request).isPresent()) {
       return List.of();
     }

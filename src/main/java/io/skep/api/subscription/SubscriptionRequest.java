@@ -8,7 +8,7 @@ import io.skep.audit.webhook.SigningKey;
 import io.skep.entity.subscription.EventSelection;
 import io.skep.entity.subscription.SubscriptionSpec;
 import io.skep.entity.subscription.SubscriptionSpec.Webhook;
-import io.skep.model.input.MomentText;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -58,7 +58,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
     String text = json.path("after").textValue();
     return text == null
         ? new When.Event(number(json, "after", 0, 0, Long.MAX_VALUE))
-        : new MomentText(now, ZoneOffset.UTC)
+        : new MomentParser(now, ZoneOffset.UTC)
             .parse(text)
             .orElseThrow(() -> AsOf.parseError("after", text));
   }

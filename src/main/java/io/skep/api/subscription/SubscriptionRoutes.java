@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -46,10 +46,10 @@ import org.apache.pekko.util.ByteString;
 public final class SubscriptionRoutes {
   public static final String PATH = "/skep/v1/subscriptions";
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final SecureRandom random = new SecureRandom();
 
-  public SubscriptionRoutes(Gate gate) {
+  public SubscriptionRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -61,12 +61,13 @@ public final class SubscriptionRoutes {
         .delete(
             PATH + "/{id}",
             gate.onLeader(
-                Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::remove)))
+                Mutations.handlerFor(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::remove)))
         .post(PATH + "/{id}/ack", gate.onLeader(this::acknowledge))
         .post(
             PATH + "/{id}/redeliver",
             gate.onLeader(
-                Mutations.ofObject(gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::redeliver)));
+                Mutations.handlerFor(
+                    gate, EntityKind.SUBSCRIPTION, SubscriptionRoutes::redeliver)));
   }
 
   /** Returns a subscription by its name or id; throws {@link ApiException} 404 if there is none. */
@@ -80,7 +81,7 @@ public final class SubscriptionRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode all = json.putArray("subscriptions");
     swarm.view().current().shared().subscriptions().entrySet().stream()
@@ -90,7 +91,7 @@ public final class SubscriptionRoutes {
   }
 
   private CompletionStage<ApiResponse> inspect(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Found<SubscriptionId, Subscription> found =
         find(swarm.view().current(), request.variable("id"));
     return CompletableFuture.completedFuture(
@@ -105,41 +106,41 @@ public final class SubscriptionRoutes {
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String name = request.json().path("name").asText();
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm, request, EntityKind.SUBSCRIPTION, name, () -> create(swarm, request));
   }
 
   private CompletionStage<ApiResponse> create(ActiveSwarm swarm, ApiRequest request) {
-    SubscriptionRequest sent =
+    SubscriptionRequest parsed =
         SubscriptionRequest.read(request.json(), request.receivedAt(), random);
     SubscriptionId id = new SubscriptionId(swarm.ids().next());
-    SealedBytes secret = sent.key().map(key -> encryptKey(swarm, id, key)).orElse(null);
+    SealedBytes secret = parsed.key().map(key -> encryptKey(swarm, id, key)).orElse(null);
     long lastIndex = swarm.view().current().index();
     long after =
-        switch (sent.after().orElse(new When.Event(lastIndex))) {
+        switch (parsed.after().orElse(new When.Event(lastIndex))) {
           case When.Event(long index) -> index;
           case When.Time time ->
               EventTimes.lastIndexAt(
-                  index -> swarm.history().after(index, 1), lastIndex, time.last());
+                  index -> swarm.history().eventsAfter(index, 1), lastIndex, time.last());
         };
     if (after > lastIndex) {
       throw new ApiException(400, "after: " + after + " (expected: at most " + lastIndex + ")");
     }
-    return execute(swarm, id, new CreateSubscription(sent.spec(), after, secret), request)
+    return execute(swarm, id, new CreateSubscription(parsed.spec(), after, secret), request)
         .thenApply(
             done -> {
               Subscription created = find(swarm.view().current(), id.value()).value();
               ObjectNode json = toJson(swarm, id, created);
-              sent.key().ifPresent(key -> json.put("secret", key.text()));
+              parsed.key().ifPresent(key -> json.put("secret", key.text()));
               return ApiResponse.json(201, json);
             });
   }
 
   private static SealedBytes encryptKey(ActiveSwarm swarm, SubscriptionId id, SigningKey key) {
     return swarm
-        .secrets()
+        .secretBox()
         .sealPayload(
             EntityKind.SUBSCRIPTION.persistenceId(id.value()),
             key.text().getBytes(StandardCharsets.US_ASCII));
@@ -150,7 +151,7 @@ public final class SubscriptionRoutes {
     SubscriptionId id = find(swarm.view().current(), nameOrId).id();
     return swarm
         .commands()
-        .subscription(id, new RemoveSubscription(), ErrorResponses.meta(request))
+        .subscription(id, new RemoveSubscription(), ErrorResponses.commandMeta(request))
         .thenApply(
             result -> {
               ErrorResponses.requireRemoved(
@@ -162,7 +163,7 @@ public final class SubscriptionRoutes {
   private static CompletionStage<ApiResponse> redeliver(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     Found<SubscriptionId, Subscription> found = find(swarm.view().current(), nameOrId);
-    ErrorResponses.require(found.value().lostSecret(found.id(), swarm.secrets()));
+    ErrorResponses.throwIfRejected(found.value().lostSecret(found.id(), swarm.secretBox()));
     return execute(swarm, found.id(), new Redeliver(), request)
         .thenApply(done -> ApiResponse.empty(204));
   }
@@ -172,7 +173,7 @@ public final class SubscriptionRoutes {
    * a loop would fill the log with them.
    */
   private CompletionStage<ApiResponse> acknowledge(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SubscriptionId id = find(swarm.view().current(), request.variable("id")).id();
     String text = request.query().text("index");
     if (!text.matches("\\d{1,18}")) {
@@ -207,7 +208,7 @@ public final class SubscriptionRoutes {
    * Fetches from the leader the index up to which the request's subscriber has received all events.
    * Fails with {@link ApiException} if there is no such subscription.
    */
-  public static CompletionStage<Long> cursor(Gate gate, ApiRequest eventsRequest) {
+  public static CompletionStage<Long> cursor(ManagerGate gate, ApiRequest eventsRequest) {
     ApiRequest inspect =
         new ApiRequest(
             eventsRequest.id(),
@@ -228,7 +229,7 @@ public final class SubscriptionRoutes {
   }
 
   private static long cursor(ApiResponse inspected) {
-    if (!(inspected.body() instanceof ApiResponse.Whole whole)) {
+    if (!(inspected.body() instanceof ApiResponse.InMemory whole)) {
       throw new IllegalStateException("a subscription: a stream (expected: a short answer)");
     }
     try {
@@ -246,7 +247,7 @@ public final class SubscriptionRoutes {
       ActiveSwarm swarm, SubscriptionId id, SubscriptionCommand command, ApiRequest request) {
     return swarm
         .commands()
-        .subscription(id, command, ErrorResponses.meta(request))
+        .subscription(id, command, ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone);
   }
 }

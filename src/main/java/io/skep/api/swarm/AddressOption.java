@@ -42,7 +42,7 @@ record AddressOption(String host, int port, @Nullable String device) {
 
   /** Replaces the host, which may also be a network interface, with its IP address. */
   AddressOption resolve(String errorMessage) {
-    String interfaceName = AdvertiseAddress.literal(host).isPresent() ? null : host;
+    String interfaceName = AdvertiseAddress.parseLiteral(host).isPresent() ? null : host;
     return AdvertiseAddress.ipOf(host)
         .map(address -> new AddressOption(address, port, interfaceName))
         .orElseThrow(() -> new ApiException(400, errorMessage));

@@ -35,7 +35,7 @@ public final class InitChecks {
   private InitChecks() {}
 
   static SwarmInit check(InitRequest request, Instant now) {
-    ErrorResponses.require(SwarmSpecs.validateSyntax(request.spec()));
+    ErrorResponses.throwIfRejected(SwarmSpecs.validateSyntax(request.spec()));
     String listenText = request.listenAddr() == null ? "" : request.listenAddr();
     if (listenText.isEmpty()) {
       throw new ApiException(400, "invalid ListenAddr \"\": invalid empty address");
@@ -45,7 +45,7 @@ public final class InitChecks {
             .resolve(BAD_LISTEN_ADDRESS);
     AddressOption advertise = advertise(request.advertiseAddr(), listen);
     AddressOption dataPath = parseNonWildcard(request.dataPathAddr(), 0, BAD_DATA_PATH_ADDRESS);
-    ErrorResponses.require(
+    ErrorResponses.throwIfRejected(
         OverlaySettings.validate(
             request.dataPathPort(), request.defaultAddrPool(), request.subnetSize()));
     OverlaySettings overlays =
@@ -66,11 +66,11 @@ public final class InitChecks {
         overlays.pools(),
         overlays.subnetSize(),
         interfaces(listen, advertise, dataPath),
-        identity(request, now));
+        presetIdentity(request, now));
   }
 
   /** Returns the ID, root CA and join tokens that a migration has created in advance, if any. */
-  private static @Nullable SwarmIdentity identity(InitRequest request, Instant now) {
+  private static @Nullable SwarmIdentity presetIdentity(InitRequest request, Instant now) {
     SwarmIdentity identity = request.skepIdentity();
     Optional<String> fault =
         Optional.ofNullable(identity)

@@ -2,9 +2,9 @@ package io.skep.api.swarm;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
@@ -47,9 +47,9 @@ public final class MembershipRoutes {
   private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
 
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public MembershipRoutes(SwarmLifecycle lifecycle, Gate gate) {
+  public MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
     this.lifecycle = lifecycle;
     this.gate = gate;
   }
@@ -69,12 +69,12 @@ public final class MembershipRoutes {
     if (!reinitialize) {
       gate.requireNotInSwarm();
     } else if (!lifecycle.localStatus().error().startsWith(LocalNodeStatus.LOG_UNREAD_ERROR)) {
-      gate.manager();
+      gate.activeSwarm();
     }
     SwarmInit checked = InitChecks.check(body, request.receivedAt());
     return (reinitialize
-            ? lifecycle.forceNewCluster(checked, ErrorResponses.meta(request))
-            : lifecycle.init(checked, ErrorResponses.meta(request)))
+            ? lifecycle.forceNewCluster(checked, ErrorResponses.commandMeta(request))
+            : lifecycle.init(checked, ErrorResponses.commandMeta(request)))
         .thenApply(node -> ApiResponse.json(200, node.value()));
   }
 
@@ -85,7 +85,7 @@ public final class MembershipRoutes {
       gate.requireNotInSwarm();
     }
     return lifecycle
-        .join(InitChecks.check(body), ErrorResponses.meta(request))
+        .join(InitChecks.check(body), ErrorResponses.commandMeta(request))
         .thenApply(done -> ApiResponse.empty(200));
   }
 
@@ -94,7 +94,8 @@ public final class MembershipRoutes {
     // "docker node demote" returns before the node has become a worker.
     return force || !isBeingDemoted()
         ? leave(request, force)
-        : Gate.waitWhile(this::isBeingDemoted, System.nanoTime() + DEMOTION_TIMEOUT.toNanos())
+        : ManagerGate.waitWhile(
+                this::isBeingDemoted, System.nanoTime() + DEMOTION_TIMEOUT.toNanos())
             .thenCompose(_ -> leave(request, false));
   }
 
@@ -103,9 +104,9 @@ public final class MembershipRoutes {
     if (!force && lifecycle.state() == LocalNodeState.LOCKED) {
       throw new ApiException(503, LOCKED_MESSAGE);
     }
-    if (!force && lifecycle.manager().isPresent()) {
-      ActiveSwarm swarm = gate.manager();
-      return Mutations.run(
+    if (!force && lifecycle.activeSwarm().isPresent()) {
+      ActiveSwarm swarm = gate.activeSwarm();
+      return Mutations.runAudited(
           swarm,
           request,
           EntityKind.SWARM,
@@ -113,15 +114,15 @@ public final class MembershipRoutes {
           () -> CompletableFuture.failedFuture(new ApiException(503, leaveRefusal(swarm))));
     }
     return lifecycle
-        .leave(force, ErrorResponses.meta(request))
+        .leave(force, ErrorResponses.commandMeta(request))
         .thenApply(done -> ApiResponse.empty(200));
   }
 
   /** Whether this node should be a worker, but still runs as a manager. */
   private boolean isBeingDemoted() {
     return lifecycle
-        .manager()
-        .flatMap(swarm -> lifecycle.node().flatMap(swarm.view().current()::node))
+        .activeSwarm()
+        .flatMap(swarm -> lifecycle.localNodeId().flatMap(swarm.view().current()::node))
         .filter(node -> NodeRole.WORKER.is(node.value().spec().role()))
         .isPresent();
   }
@@ -157,7 +158,7 @@ public final class MembershipRoutes {
   private CompletionStage<ApiResponse> unlock(ApiRequest request) {
     UnlockRequest body = DockerMapper.read(request.json(), UnlockRequest.class);
     if (lifecycle.state() == LocalNodeState.INACTIVE) { // Throws "not a swarm manager".
-      gate.manager();
+      gate.activeSwarm();
     }
     if (lifecycle.state() != LocalNodeState.LOCKED) {
       throw new ApiException(409, "swarm is not locked");

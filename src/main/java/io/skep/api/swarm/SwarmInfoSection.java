@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiVersion;
@@ -70,14 +70,14 @@ public final class SwarmInfoSection implements SwarmInfo {
   @Override
   public Optional<ClusterId> swarmId() {
     return lifecycle
-        .manager()
+        .activeSwarm()
         .map(swarm -> swarm.view().current().cluster())
         .map(cluster -> cluster.value().id());
   }
 
   @Override
-  public int defaults() {
-    return lifecycle.defaults();
+  public int defaultsVersion() {
+    return lifecycle.defaultsVersion();
   }
 
   @Override
@@ -92,7 +92,7 @@ public final class SwarmInfoSection implements SwarmInfo {
 
   @Override
   public boolean controlAvailable() {
-    return lifecycle.manager().isPresent();
+    return lifecycle.activeSwarm().isPresent();
   }
 
   @Override
@@ -101,7 +101,7 @@ public final class SwarmInfoSection implements SwarmInfo {
       return CompletableFuture.completedFuture(SwarmInfo.inactive());
     }
     return lifecycle
-        .manager()
+        .activeSwarm()
         .map(swarm -> managerSection(swarm, version))
         .orElseGet(() -> CompletableFuture.completedFuture(addWarnings(localStatus())));
   }
@@ -124,7 +124,7 @@ public final class SwarmInfoSection implements SwarmInfo {
         .upToDate()
         .handle(
             (synced, failure) ->
-                failure != null && Gate.isSuperseded(lifecycle, swarm)
+                failure != null && ManagerGate.isSuperseded(lifecycle, swarm)
                     ? infoSection(version)
                     : CompletableFuture.completedStage(managerSection(swarm, failure)))
         .thenCompose(section -> section);
@@ -155,7 +155,7 @@ public final class SwarmInfoSection implements SwarmInfo {
     section
         .put("NodeID", localNodeStatus.node().map(NodeId::value).orElse(""))
         .put("NodeAddr", localNodeStatus.address())
-        .put("LocalNodeState", lifecycle.state().text())
+        .put("LocalNodeState", lifecycle.state().apiName())
         .put("ControlAvailable", controlAvailable())
         .put("Error", localNodeStatus.error());
     if (localNodeStatus.managers().isEmpty()) {

@@ -14,13 +14,13 @@ public final class SwarmJson {
   private SwarmJson() {}
 
   /** Encodes the swarm with its join tokens, for {@code GET /swarm}. */
-  static byte[] render(Versioned<Cluster> entry, Function<Sealed, String> tokens) {
+  static byte[] render(Versioned<Cluster> entry, Function<Sealed, String> decrypt) {
     return write(
         entry,
         json -> {
           json.writeObjectFieldStart("JoinTokens");
-          json.writeStringField("Worker", tokens.apply(entry.value().workerToken()));
-          json.writeStringField("Manager", tokens.apply(entry.value().managerToken()));
+          json.writeStringField("Worker", decrypt.apply(entry.value().workerToken()));
+          json.writeStringField("Manager", decrypt.apply(entry.value().managerToken()));
           json.writeEndObject();
         });
   }
@@ -30,7 +30,7 @@ public final class SwarmJson {
     return write(entry, json -> {});
   }
 
-  private static byte[] write(Versioned<Cluster> entry, DockerMapper.JsonWriter tokens) {
+  private static byte[] write(Versioned<Cluster> entry, DockerMapper.JsonWriter writeTokens) {
     Cluster cluster = entry.value();
     return DockerMapper.write(
         json -> {
@@ -45,10 +45,10 @@ public final class SwarmJson {
               "DefaultAddrPool",
               pools == null || pools.isEmpty()
                   ? null
-                  : pools.stream().map(StrictAddresses::normalizeBlock).toList());
+                  : pools.stream().map(StrictAddresses::normalizeCidr).toList());
           json.writeNumberField("SubnetSize", cluster.subnetSize());
           json.writeNumberField("DataPathPort", cluster.dataPathPort());
-          tokens.writeTo(json);
+          writeTokens.writeTo(json);
           json.writeEndObject();
         });
   }

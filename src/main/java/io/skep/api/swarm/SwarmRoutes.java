@@ -3,7 +3,7 @@ package io.skep.api.swarm;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.skep.access.RequiredActions;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -37,16 +37,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that show and update the swarm object. {@code Sealed} values are encrypted. */
 public final class SwarmRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
   private final SecureRandom random = new SecureRandom();
 
-  public SwarmRoutes(Gate gate) {
+  public SwarmRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/swarm", gate.ofView(this::inspect))
+        .get("/swarm", gate.withView(this::inspect))
         .post("/swarm/update", this::update)
         .get("/swarm/unlockkey", this::unlockKey);
   }
@@ -54,7 +54,7 @@ public final class SwarmRoutes {
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     Function<Sealed, String> tokens =
         request.readRights().allows(RequiredActions.TO_SEE_JOIN_TOKENS)
-            ? gate.manager().secrets()::decrypt
+            ? gate.activeSwarm().secretBox()::decrypt
             : token -> "";
     return CompletableFuture.completedFuture(
         JsonResponses.one(SwarmJson.render(cluster(source.get()), tokens)));
@@ -63,7 +63,7 @@ public final class SwarmRoutes {
   private static Versioned<Cluster> cluster(SwarmView view) {
     Versioned<Cluster> cluster = view.cluster();
     if (cluster == null) {
-      throw new ApiException(503, Gate.NO_MANAGER);
+      throw new ApiException(503, ManagerGate.NO_MANAGER);
     }
     return cluster;
   }
@@ -74,8 +74,8 @@ public final class SwarmRoutes {
     boolean rotateWorker = parseFlag(request, "rotateWorkerToken");
     boolean rotateManager = parseFlag(request, "rotateManagerToken");
     boolean rotateUnlockKey = parseFlag(request, "rotateManagerUnlockKey");
-    ActiveSwarm swarm = gate.manager();
-    return Mutations.run(
+    ActiveSwarm swarm = gate.activeSwarm();
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.SWARM,
@@ -91,12 +91,12 @@ public final class SwarmRoutes {
 
   private CompletionStage<ApiResponse> update(
       ActiveSwarm swarm, ApiRequest request, SwarmSpec sent, long version, KeyRotation rotation) {
-    ErrorResponses.require(SwarmSpecs.validateSyntax(sent));
+    ErrorResponses.throwIfRejected(SwarmSpecs.validateSyntax(sent));
     Versioned<Cluster> entry = cluster(swarm.view().current());
-    ErrorResponses.require(SwarmSpecs.validate(sent));
+    ErrorResponses.throwIfRejected(SwarmSpecs.validate(sent));
     Versions.requireCurrent(entry, version);
     Cluster cluster = entry.value();
-    Meta meta = ErrorResponses.meta(request);
+    Meta meta = ErrorResponses.commandMeta(request);
     return CompletableFuture.supplyAsync(
             () -> buildCommand(swarm, sent, cluster, rotation, meta),
             task -> Thread.ofVirtual().name("next-root").start(task))
@@ -107,8 +107,8 @@ public final class SwarmRoutes {
 
   private UpdateSwarm buildCommand(
       ActiveSwarm swarm, SwarmSpec sent, Cluster cluster, KeyRotation rotation, Meta meta) {
-    SecretBox secrets = swarm.secrets();
-    Context crypto = new Context(secrets::seal, secrets::decrypt, swarm.external(), random);
+    SecretBox secrets = swarm.secretBox();
+    Context crypto = new Context(secrets::seal, secrets::decrypt, swarm.externalCas(), random);
     try {
       return rotation.command(sent, cluster, crypto, meta.time());
     } catch (PkiException refused) {
@@ -130,12 +130,12 @@ public final class SwarmRoutes {
   private record KeyAnswer(@JsonProperty("UnlockKey") String key) {}
 
   private CompletionStage<ApiResponse> unlockKey(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Cluster cluster = cluster(swarm.view().current()).value();
     boolean autoLock = cluster.spec().locksManagers();
     @Nullable Sealed key = cluster.unlockKey();
     return CompletableFuture.completedFuture(
         ApiResponse.json(
-            200, new KeyAnswer(autoLock && key != null ? swarm.secrets().decrypt(key) : "")));
+            200, new KeyAnswer(autoLock && key != null ? swarm.secretBox().decrypt(key) : "")));
   }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -40,10 +40,10 @@ public final class TokenRoutes {
   private static final Set<String> ROLES = ApiString.all(NodeRole.values());
   private static final long MAX_TTL_SECONDS = 365L * 24 * 3600;
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final SecureRandom random = new SecureRandom();
 
-  public TokenRoutes(Gate gate) {
+  public TokenRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -57,9 +57,9 @@ public final class TokenRoutes {
   private CompletionStage<ApiResponse> list(ApiRequest request) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode tokens = json.putArray("tokens");
-    for (JoinPass pass : cluster(gate.manager()).passes().values()) {
+    for (JoinPass pass : cluster(gate.activeSwarm()).passes().values()) {
       ObjectNode entry = writeToken(tokens.addObject(), pass);
-      entry.put("open", pass.isOpen(request.receivedAt()));
+      entry.put("open", pass.isUsable(request.receivedAt()));
       ArrayNode used = entry.putArray("usedBy");
       pass.usedBy().forEach(node -> used.add(node.value()));
     }
@@ -67,8 +67,8 @@ public final class TokenRoutes {
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
-    return Mutations.run(swarm, request, EntityKind.SWARM, "", () -> create(swarm, request));
+    ActiveSwarm swarm = gate.activeSwarm();
+    return Mutations.runAudited(swarm, request, EntityKind.SWARM, "", () -> create(swarm, request));
   }
 
   private CompletionStage<ApiResponse> create(ActiveSwarm swarm, ApiRequest request) {
@@ -81,7 +81,7 @@ public final class TokenRoutes {
     long uses = number(body, "uses", Long.MAX_VALUE);
     String trustRoot = cluster(swarm).tlsInfo().trustRoot();
     String token = JoinToken.create(trustRoot == null ? "" : trustRoot, random);
-    Meta meta = ErrorResponses.meta(request);
+    Meta meta = ErrorResponses.commandMeta(request);
     JoinPassIssued pass =
         new JoinPassIssued(
             swarm.ids().next(),
@@ -124,15 +124,15 @@ public final class TokenRoutes {
   }
 
   private CompletionStage<ApiResponse> remove(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     String id = request.variable("id");
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.SWARM,
         "",
         () ->
-            execute(swarm, new RevokeJoinPass(id), ErrorResponses.meta(request))
+            execute(swarm, new RevokeJoinPass(id), ErrorResponses.commandMeta(request))
                 .thenApply(done -> ApiResponse.empty(204)));
   }
 

@@ -3,14 +3,14 @@ package io.skep.api.swarm;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
 import io.skep.api.resource.ErrorResponses;
-import io.skep.command.admission.FormatRules;
+import io.skep.command.admission.StorageFormatRules;
 import io.skep.entity.cluster.ClusterCommand;
 import io.skep.model.Default;
 import io.skep.model.Feature;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * of a release's event format also identifies its defaults.
  */
 public final class UpgradeRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
 
   /** The progress of the log scan for events that prevent a downgrade, so each is read once. */
-  private record ScanCache(SwarmHistory history, DowngradeCheck found) {}
+  private record ScanCache(SwarmHistory history, DowngradeCheck check) {}
 
   private volatile @Nullable ScanCache scanCache;
 
@@ -67,25 +67,25 @@ public final class UpgradeRoutes {
   /** The response to a switch of defaults from one release to another. */
   private record Adoption(String from, String to, List<Change> changes) {}
 
-  public UpgradeRoutes(Gate gate) {
+  public UpgradeRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/upgrade", gate.localRead(this::status))
-        .post("/skep/v1/upgrade/finish", gate.localRead(this::finish))
+        .get("/skep/v1/upgrade", gate.onThisNode(this::status))
+        .post("/skep/v1/upgrade/finish", gate.onThisNode(this::finish))
         .post(
             "/skep/v1/upgrade/defaults",
             request ->
                 (request.isDryRun()
-                        ? gate.localRead(this::adoptDefaults)
+                        ? gate.onThisNode(this::adoptDefaults)
                         : gate.onLeader(this::adoptDefaults))
                     .handle(request));
   }
 
   private CompletionStage<ApiResponse> status(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     return CompletableFuture.supplyAsync(
         () -> ApiResponse.json(200, statusOf(swarm, request)), Thread::startVirtualThread);
   }
@@ -93,16 +93,16 @@ public final class UpgradeRoutes {
   private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     DowngradeCheck downgrade =
-        view.allows(Feature.RETENTION) // The scan only concerns swarms of the first event format.
+        view.supports(Feature.RETENTION) // The scan only concerns swarms of the first event format.
             ? DowngradeCheck.INITIAL
             : scanForDowngrade(swarm.history(), view.index(), request);
     return new Status(
         UpgradeStatus.of(view),
-        downgrade.oldestRelease(view.format()).version(),
+        downgrade.oldestRelease(view.storageFormat()).version(),
         downgrade.blockedBy().orElse(null),
-        FormatRules.inactiveFeatureNotices(view),
-        Release.oldestWith(view.defaults()).version(),
-        Change.between(view.defaults(), Release.CURRENT.format()));
+        StorageFormatRules.inactiveFeatureNotices(view),
+        Release.oldestWithFormat(view.defaultsVersion()).version(),
+        Change.between(view.defaultsVersion(), Release.CURRENT.format()));
   }
 
   private CompletionStage<ApiResponse> adoptDefaults(ApiRequest request) {
@@ -118,15 +118,15 @@ public final class UpgradeRoutes {
                             "release: %s (expected: one from %s to %s)"
                                 .formatted(
                                     PlainText.quoted(releaseName),
-                                    Release.FIRST.version(),
+                                    Release.V0_1.version(),
                                     Release.CURRENT.version())));
-    ActiveSwarm swarm = gate.manager();
-    int currentDefaults = swarm.view().current().defaults();
+    ActiveSwarm swarm = gate.activeSwarm();
+    int currentDefaults = swarm.view().current().defaultsVersion();
     ApiResponse response =
         ApiResponse.json(
             200,
             new Adoption(
-                Release.oldestWith(currentDefaults).version(),
+                Release.oldestWithFormat(currentDefaults).version(),
                 target.version(),
                 Change.between(currentDefaults, target.format())));
     return request.isDryRun() || currentDefaults == target.format()
@@ -134,20 +134,23 @@ public final class UpgradeRoutes {
         : swarm
             .commands()
             .cluster(
-                new ClusterCommand.AdoptDefaults(target.format()), ErrorResponses.meta(request))
+                new ClusterCommand.AdoptDefaults(target.format()),
+                ErrorResponses.commandMeta(request))
             .thenAccept(ErrorResponses::requireDone)
             .thenApply(_ -> response);
   }
 
-  private DowngradeCheck scanForDowngrade(SwarmHistory history, long last, ApiRequest request) {
+  private DowngradeCheck scanForDowngrade(
+      SwarmHistory history, long lastIndex, ApiRequest request) {
     ScanCache before = scanCache;
     DowngradeCheck downgrade =
         before != null && before.history().equals(history)
-            ? before.found()
+            ? before.check()
             : DowngradeCheck.INITIAL;
-    while (downgrade.blockedBy().isEmpty() && downgrade.checkedIndex() < last) {
+    while (downgrade.blockedBy().isEmpty() && downgrade.checkedIndex() < lastIndex) {
       request.requireConnected();
-      List<LoggedEvent> page = history.after(downgrade.checkedIndex(), SwarmHistory.PAGE_SIZE);
+      List<LoggedEvent> page =
+          history.eventsAfter(downgrade.checkedIndex(), SwarmHistory.PAGE_SIZE);
       if (page.isEmpty()) {
         break;
       }
@@ -159,7 +162,8 @@ public final class UpgradeRoutes {
 
   /** Checks locally before forwarding, because the leader's release may lack this route. */
   private CompletionStage<ApiResponse> finish(ApiRequest request) {
-    List<String> outdatedNodes = UpgradeStatus.of(gate.manager().view().current()).outdatedNodes();
+    List<String> outdatedNodes =
+        UpgradeStatus.of(gate.activeSwarm().view().current()).outdatedNodes();
     if (!outdatedNodes.isEmpty()) {
       throw new ApiException(
           409,
@@ -170,11 +174,11 @@ public final class UpgradeRoutes {
   }
 
   private CompletionStage<ApiResponse> finishOnLeader(ApiRequest request) {
-    return gate.manager()
+    return gate.activeSwarm()
         .commands()
         .cluster(
             new ClusterCommand.FinishUpgrade(Release.CURRENT.format()),
-            ErrorResponses.meta(request))
+            ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone)
         .thenCompose(done -> status(request));
   }

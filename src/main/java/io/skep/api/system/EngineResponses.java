@@ -15,13 +15,13 @@ final class EngineResponses {
   private EngineResponses() {}
 
   /** Modifies the object in a successful response; any other response is passed on unchanged. */
-  static ApiResponse rewrite(EngineClient.Answer response, UnaryOperator<ObjectNode> change) {
+  static ApiResponse rewrite(EngineClient.Response response, UnaryOperator<ObjectNode> change) {
     if (response.head().status() != 200) {
       return new ApiResponse(
           response.head().status(),
           response.head().headers().value("Content-Type"),
           List.of(),
-          new ApiResponse.Whole(response.body()));
+          new ApiResponse.InMemory(response.body()));
     }
     try {
       if (Json.tree(response.body()) instanceof ObjectNode object) {

@@ -44,7 +44,7 @@ final class PingHandler implements Handler {
             .with("Cache-Control", "no-cache, no-store, must-revalidate")
             .with("Pragma", "no-cache")
             .with("Swarm", state())
-            .with(Default.HEADER, Integer.toString(swarm.defaults()));
+            .with(Default.HEADER, Integer.toString(swarm.defaultsVersion()));
     Optional<ClusterId> id = swarm.swarmId();
     if (id.isPresent()) {
       response = response.with(SwarmHeader.NAME, id.get().value());
@@ -57,8 +57,8 @@ final class PingHandler implements Handler {
   private String state() {
     LocalNodeState state = swarm.state();
     if (state != LocalNodeState.ACTIVE) {
-      return state.text();
+      return state.apiName();
     }
-    return state.text() + (swarm.controlAvailable() ? "/manager" : "/worker");
+    return state.apiName() + (swarm.controlAvailable() ? "/manager" : "/worker");
   }
 }

@@ -21,7 +21,7 @@ public interface SwarmInfo {
   boolean controlAvailable();
 
   /** The storage format number of the release whose default behaviours this node's swarm uses. */
-  default int defaults() {
+  default int defaultsVersion() {
     return Default.NEWEST;
   }
 
@@ -39,7 +39,7 @@ public interface SwarmInfo {
         .objectNode()
         .put("NodeID", "")
         .put("NodeAddr", "")
-        .put("LocalNodeState", LocalNodeState.INACTIVE.text())
+        .put("LocalNodeState", LocalNodeState.INACTIVE.apiName())
         .put("ControlAvailable", false)
         .put("Error", "")
         .putNull("RemoteManagers");

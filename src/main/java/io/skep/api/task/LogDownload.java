@@ -51,7 +51,7 @@ final class LogDownload {
             new TaskLogs.Sink() {
               @Override
               public void line(LogLine line) {
-                push(GoTime.fixed(line.time()) + " " + name + " | " + text(line));
+                push(GoTime.formatFixed(line.time()) + " " + name + " | " + text(line));
               }
 
               @Override

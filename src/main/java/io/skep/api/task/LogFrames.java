@@ -32,7 +32,7 @@ record LogFrames(boolean framed, boolean timestamps, boolean details) {
         details
             ? mergeDetails(new String(data, 0, Math.max(attributesEnd, 0), UTF_8), origin) + " "
             : "";
-    String prefix = (timestamps ? GoTime.fixed(line.time()) + " " : "") + detailsPrefix;
+    String prefix = (timestamps ? GoTime.formatFixed(line.time()) + " " : "") + detailsPrefix;
     byte[] head = prefix.getBytes(UTF_8);
     byte[] text = Arrays.copyOfRange(data, attributesEnd + 1, data.length);
     int stream = line.stream() == LogLine.Stream.STDERR ? STDERR : STDOUT;

@@ -75,10 +75,11 @@ final class LogPage {
   /**
    * The lines of a page.
    *
-   * @param older the cursor for the next older page; null if there are no older lines
-   * @param missing the reason for each task whose log could not be read completely
+   * @param olderCursor the cursor for the next older page; null if there are no older lines
+   * @param readErrors the reason for each task whose log could not be read completely
    */
-  record Lines(List<NewestLines.Line> lines, @Nullable Cursor older, Map<TaskId, String> missing) {}
+  record Lines(
+      List<NewestLines.Line> lines, @Nullable Cursor olderCursor, Map<TaskId, String> readErrors) {}
 
   private final TaskLogs logs;
   private final Cursor before;

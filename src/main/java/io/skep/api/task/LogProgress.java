@@ -26,7 +26,7 @@ final class LogProgress {
   private final Map<TaskId, Paused> paused = new HashMap<>();
 
   /** Returns the options with which to open a task's log now; empty if it is open or done. */
-  Optional<LogOptions> open(TaskId task, LogOptions initialOptions) {
+  Optional<LogOptions> optionsToOpen(TaskId task, LogOptions initialOptions) {
     return opened.add(task)
         ? Optional.of(initialOptions)
         : Optional.ofNullable(resumable.remove(task));
@@ -68,7 +68,7 @@ final class LogProgress {
    * Whether all opened logs failed, including that of a running task. A client that follows the
    * logs would then wait forever, seeing neither lines nor the error.
    */
-  boolean isUnreadable(Predicate<TaskId> isRunning) {
+  boolean haveAllFailed(Predicate<TaskId> isRunning) {
     return failed.size() == opened.size() && failed.stream().anyMatch(isRunning);
   }
 

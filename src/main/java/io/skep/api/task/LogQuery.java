@@ -20,7 +20,7 @@ record LogQuery(
   private static final int NANO_DIGITS = 9;
 
   /** Throws 500 if neither stdout nor stderr is selected, which Docker checks first. */
-  static void requireStream(ApiRequest request) {
+  static void requireStdoutOrStderr(ApiRequest request) {
     if (!request.query().flag("stdout") && !request.query().flag("stderr")) {
       throw new ApiException(500, "Bad parameters: you must choose at least one stream");
     }

@@ -1,7 +1,7 @@
 package io.skep.api.task;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Router;
@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes for logs of services and tasks. A view is a snapshot of the swarm's state. */
 public final class LogRoutes {
-  private final Gate gate; // rejects requests unless this node is a manager
+  private final ManagerGate gate; // rejects requests unless this node is a manager
 
-  public LogRoutes(Gate gate) {
+  public LogRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -33,8 +33,8 @@ public final class LogRoutes {
   }
 
   private CompletionStage<ApiResponse> serviceLogs(ApiRequest request) {
-    LogQuery.requireStream(request);
-    ActiveSwarm swarm = gate.manager();
+    LogQuery.requireStdoutOrStderr(request);
+    ActiveSwarm swarm = gate.activeSwarm();
     Found<ServiceId, Service> found =
         ObjectLookup.service(swarm.view().current(), request.variable("id"));
     LogStream.TaskSelector selector = LogStream.TaskSelector.ofService(found.id());
@@ -42,8 +42,8 @@ public final class LogRoutes {
   }
 
   private CompletionStage<ApiResponse> taskLogs(ApiRequest request) {
-    LogQuery.requireStream(request);
-    ActiveSwarm swarm = gate.manager();
+    LogQuery.requireStdoutOrStderr(request);
+    ActiveSwarm swarm = gate.activeSwarm();
     Found<TaskId, Task> found = ObjectLookup.task(swarm.view().current(), request.variable("id"));
     LogStream.TaskSelector selector =
         new LogStream.TaskSelector(

@@ -144,7 +144,7 @@ final class LogStream implements ViewListener {
       if (!closed && entry != null && hasStarted(entry.value())) {
         progress.recordPid(id, entry.value().status().pid());
         progress
-            .open(id, firstScan ? query.options() : query.optionsFromStart())
+            .optionsToOpen(id, firstScan ? query.options() : query.optionsFromStart())
             .ifPresent(options -> next.add(new PendingReader(id, entry.value(), options)));
       }
     }
@@ -190,7 +190,7 @@ final class LogStream implements ViewListener {
   }
 
   private boolean mayContinue(SwarmView view) {
-    return selector.mayGrow().apply(view) && !progress.isUnreadable(id -> isRunning(view, id));
+    return selector.mayGrow().apply(view) && !progress.haveAllFailed(id -> isRunning(view, id));
   }
 
   private static boolean isRunning(SwarmView view, TaskId id) {

@@ -26,14 +26,14 @@ final class NewestLines {
   private final long maxLines;
   private final TreeSet<Line> lines = new TreeSet<>(ORDER);
   private long characters;
-  private @Nullable Line dropped;
+  private @Nullable Line newestDropped;
 
   NewestLines(long maxLines) {
     this.maxLines = maxLines;
   }
 
   synchronized void add(Line line) {
-    if (dropped == null || ORDER.compare(line, dropped) > 0) {
+    if (newestDropped == null || ORDER.compare(line, newestDropped) > 0) {
       lines.add(line);
       characters += line.text().length();
       while (lines.size() > maxLines || (characters > MAX_CHARACTERS && lines.size() > 1)) {
@@ -49,8 +49,8 @@ final class NewestLines {
   }
 
   private void dropUpTo(Line line) {
-    if (dropped == null || ORDER.compare(line, dropped) > 0) {
-      dropped = line;
+    if (newestDropped == null || ORDER.compare(line, newestDropped) > 0) {
+      newestDropped = line;
       Set<Line> older = lines.headSet(line, true);
       characters -= older.stream().mapToLong(each -> each.text().length()).sum();
       older.clear();
@@ -58,7 +58,7 @@ final class NewestLines {
   }
 
   synchronized Optional<Line> lastDropped() {
-    return Optional.ofNullable(dropped);
+    return Optional.ofNullable(newestDropped);
   }
 
   /** Returns the lines, the oldest first. */

@@ -6,7 +6,7 @@ import io.skep.api.json.GoTime;
 import io.skep.api.json.MetaJson;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.spec.ContainerStatus;
 import io.skep.model.spec.PortStatus;
@@ -53,12 +53,12 @@ final class TaskJson {
         json,
         id.value(),
         entry.index(),
-        entry.unshiftedCreatedAt(task.createdAt()),
-        entry.unshiftedUpdatedAt(task.updatedAt()));
+        entry.wallClockCreatedAt(task.createdAt()),
+        entry.wallClockUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
-    json.writeObjectField("Spec", StrictFields.forDisplay(task.spec()).withRuntime(null));
-    json.writeStringField("ServiceID", OneOff.owner(task.serviceId()).value());
+    json.writeObjectField("Spec", StrictFields.asInDockerApi(task.spec()).withRuntime(null));
+    json.writeStringField("ServiceID", OneOffNames.originService(task.serviceId()).value());
     if (task.slot() != 0) {
       json.writeNumberField("Slot", task.slot());
     }

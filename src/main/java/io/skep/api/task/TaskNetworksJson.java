@@ -73,7 +73,7 @@ final class TaskNetworksJson {
     writeSpec(json, spec);
     json.writeEndObject();
     json.writeObjectFieldStart("DriverState");
-    if (allocated != null || !spec.spansSwarm()) {
+    if (allocated != null || !spec.usesOverlayDriver()) {
       json.writeStringField("Name", String.valueOf(spec.driver()));
     }
     if (allocated != null) {
@@ -82,7 +82,7 @@ final class TaskNetworksJson {
     json.writeEndObject();
     if (allocated != null) {
       writeAllocatedPools(json, spec, allocated);
-    } else if (!spec.spansSwarm()) {
+    } else if (!spec.usesOverlayDriver()) {
       json.writeObjectFieldStart("IPAMOptions");
       json.writeObjectFieldStart("Driver");
       json.writeEndObject();

@@ -1,7 +1,7 @@
 package io.skep.api.task;
 
 import io.skep.access.Kind;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -12,10 +12,10 @@ import io.skep.api.json.RenderCache;
 import io.skep.api.resource.FilterSet;
 import io.skep.api.resource.ObjectLookup;
 import io.skep.api.resource.ObjectLookup.Found;
-import io.skep.api.service.NewerFields;
+import io.skep.api.service.NewerApiFields;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -46,15 +46,17 @@ public final class TaskRoutes {
   private static final Set<String> FILTERS =
       Set.of("id", "name", "label", "service", "node", "desired-state", "runtime", UP_TO_DATE);
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final RenderCache<TaskId, Task> cache = new RenderCache<>(TaskJson::render);
 
-  public TaskRoutes(Gate gate) {
+  public TaskRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/tasks", gate.ofView(this::list)).get("/tasks/{id}", gate.ofView(this::inspect));
+    routes
+        .get("/tasks", gate.withView(this::list))
+        .get("/tasks/{id}", gate.withView(this::inspect));
   }
 
   private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
@@ -77,19 +79,19 @@ public final class TaskRoutes {
           && (desired.isEmpty() || desired.contains(task.desired()))
           && matchesFilters(filters, each.getKey(), task)
           && (!request.isRestricted()
-              || request.canRead(Kind.SERVICE, ReadableViews.labels(view, task)))
+              || request.canRead(Kind.SERVICE, ReadableViews.serviceLabels(view, task)))
           && (!filters.has(UP_TO_DATE) || isUpToDate(view, task))) {
         tasks.add(each);
       }
     }
     Instant now = overdueCheckTime(request);
     RenderCache.Renderer<TaskId, Task> json =
-        JsonResponses.isLong(tasks) ? TaskJson::render : cache::bytes;
+        JsonResponses.isStreamed(tasks) ? TaskJson::render : cache::bytes;
     return CompletableFuture.completedFuture(
         JsonResponses.array(
             tasks,
             each ->
-                NewerFields.strip(
+                NewerApiFields.strip(
                     render(json, view, each.getKey(), each.getValue(), now),
                     each.getValue().value(),
                     request.version())));
@@ -121,7 +123,7 @@ public final class TaskRoutes {
   private List<Map.Entry<TaskId, Versioned<Task>>> candidates(
       SwarmView view, Set<ServiceId> services, Set<NodeId> nodes) {
     if (services.isEmpty() && nodes.isEmpty()) {
-      return cache.inOrder(view.tasks());
+      return cache.sortedById(view.tasks());
     }
     Stream<Set<TaskId>> ids =
         nodes.isEmpty() ? services.stream().map(view::tasksOf) : nodes.stream().map(view::tasksOn);
@@ -136,9 +138,9 @@ public final class TaskRoutes {
    * their label, because proxies and monitors treat every listed task as a replica.
    */
   private static boolean matchesFilters(FilterSet filters, TaskId id, Task task) {
-    return (!OneOff.isOneOff(task.serviceId())
+    return (!OneOffNames.isOneOff(task.serviceId())
             || filters.has("id")
-            || filters.of("label").stream().anyMatch(label -> label.startsWith(OneOff.LABEL)))
+            || filters.of("label").stream().anyMatch(label -> label.startsWith(OneOffNames.LABEL)))
         && filters.matchesPrefix("id", id::value)
         && filters.matchesPrefix("name", () -> task.name(id))
         && filters.matchesLabels("label", task.serviceLabels())
@@ -179,6 +181,6 @@ public final class TaskRoutes {
     Found<TaskId, Task> found = ObjectLookup.task(view, request.variable("id"));
     byte[] json = render(cache::bytes, view, found.id(), found.entry(), overdueCheckTime(request));
     return CompletableFuture.completedFuture(
-        JsonResponses.one(NewerFields.strip(json, found.value(), request.version())));
+        JsonResponses.one(NewerApiFields.strip(json, found.value(), request.version())));
   }
 }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
-import io.skep.api.access.ServiceAbilities;
-import io.skep.api.gate.Gate;
+import io.skep.api.access.AllowedActions;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.health.Verdicts;
 import io.skep.api.http.ApiRequest;
@@ -20,7 +20,7 @@ import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
@@ -35,7 +35,7 @@ import java.util.function.Function;
  * The data for the dashboard's detail pages: a service's health, and the networks, secrets, configs
  * and volumes with the services that use them.
  */
-public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
+public record DetailRoutes(ManagerGate gate, Function<Principal, Rights> rights) {
   public void addTo(Router.Builder routes) {
     routes
         .get("/skep/v1/services/{id}/health", jsonHandler(this::serviceHealth))
@@ -47,11 +47,11 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
   }
 
   private Handler jsonHandler(BiFunction<ApiRequest, SwarmView, ObjectNode> render) {
-    return gate.localRead(
-        gate.ofView(
+    return gate.onThisNode(
+        gate.withView(
             (request, view) ->
-                gate.manager()
-                    .questions()
+                gate.activeSwarm()
+                    .queryPools()
                     .submit(
                         QueryPools.Kind.OVERVIEWS,
                         request,
@@ -63,7 +63,7 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));
     ServiceSpec spec = found.value().spec();
-    ServiceHealth health = ServiceHealth.of(view, found.id(), gate.time(request, view));
+    ServiceHealth health = ServiceHealth.of(view, found.id(), gate.effectiveTime(request, view));
     ConstraintMatches matches = ConstraintMatches.of(view, spec.taskTemplate());
     ObjectNode json =
         Json.object()
@@ -80,11 +80,11 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
                     .addObject()
                     .put("constraint", each.constraint())
                     .put("nodes", each.nodes()));
-    ServiceAbilities.of(view, spec, rights.apply(request.principal()))
+    AllowedActions.of(view, spec, rights.apply(request.principal()))
         .forEach(json.putArray("may")::add);
     if (health.verdict().needsAttention()) {
       Rights clientRights = rights.apply(request.principal());
-      RollbackTarget.of(gate.manager().history().cancellableBy(request), view, found.id())
+      RollbackTarget.of(gate.activeSwarm().history().cancellableBy(request), view, found.id())
           .filter(
               target ->
                   clientRights.allows(Overview.readAction(Kind.SERVICE, target.spec().labels())))
@@ -100,7 +100,7 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     for (String variable : container.map(ContainerSpec::env).orElse(List.of())) {
       String[] parts = variable.split("=", 2);
       String value = parts.length < 2 ? "" : parts[1];
-      String maskedValue = Masking.ON.maskValue(parts[0], value);
+      String maskedValue = SecretMasking.ON.maskValue(parts[0], value);
       env.addObject()
           .put("name", parts[0])
           .put("value", maskedValue)
@@ -109,6 +109,6 @@ public record DetailRoutes(Gate gate, Function<Principal, Rights> rights) {
     List<String> commandLine =
         new ArrayList<>(container.map(ContainerSpec::command).orElse(List.of()));
     commandLine.addAll(container.map(ContainerSpec::args).orElse(List.of()));
-    Masking.ON.maskCommand(commandLine).forEach(json.putArray("command")::add);
+    SecretMasking.ON.maskCommand(commandLine).forEach(json.putArray("command")::add);
   }
 }

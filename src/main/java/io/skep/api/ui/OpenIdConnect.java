@@ -60,8 +60,8 @@ import org.slf4j.LoggerFactory;
  */
 final class OpenIdConnect {
   private static final Logger LOG = LoggerFactory.getLogger(OpenIdConnect.class);
-  private static final String COOKIE = "skep-sign-in=";
-  private static final Pattern VERIFIER = Pattern.compile(COOKIE + "([\\w-]{43})");
+  private static final String COOKIE_PREFIX = "skep-sign-in=";
+  private static final Pattern VERIFIER = Pattern.compile(COOKIE_PREFIX + "([\\w-]{43})");
   private static final OidcHttpClient HTTP = new OidcHttpClient();
 
   private final Config settings;
@@ -145,7 +145,8 @@ final class OpenIdConnect {
       OIDCTokens tokens = redeem(code, verifier);
       IDTokenClaimsSet identity = validate(tokens.getIDToken(), verifier);
       ProviderUser user = resolveUser(tokens, identity);
-      return UiRoutes.redirect("/ui/#link=" + sessions.createLink(user.principal(), groups(user)))
+      return UiRoutes.redirect(
+              "/ui/#link=" + sessions.createOneTimeCode(user.principal(), groups(user)))
           .with("Set-Cookie", cookie("", 0));
     } catch (IOException | GeneralException | BadJOSEException | JOSEException e) {
       throw signInFailed(e.getMessage());
@@ -156,13 +157,13 @@ final class OpenIdConnect {
       throws IOException, GeneralException {
     AuthorizationCodeGrant grant =
         new AuthorizationCodeGrant(new AuthorizationCode(code), callback, verifier);
-    String secret = settings.getString("client-secret-file");
+    String secretFile = settings.getString("client-secret-file");
     HTTPRequest request =
-        (secret.isEmpty()
+        (secretFile.isEmpty()
                 ? new TokenRequest.Builder(provider.getTokenEndpointURI(), client, grant)
                 : new TokenRequest.Builder(
                     provider.getTokenEndpointURI(),
-                    authentication(new Secret(TextFile.read(Path.of(secret)).strip())),
+                    authentication(new Secret(TextFile.read(Path.of(secretFile)).strip())),
                     grant))
             .build()
             .toHTTPRequest();
@@ -205,7 +206,7 @@ final class OpenIdConnect {
   private ProviderUser resolveUser(OIDCTokens tokens, IDTokenClaimsSet identity)
       throws IOException, GeneralException {
     ProviderUser user = new ProviderUser(settings, List.of(identity.toJSONObject()));
-    if (user.isComplete() || provider.getUserInfoEndpointURI() == null) {
+    if (user.hasAllClaims() || provider.getUserInfoEndpointURI() == null) {
       return user;
     }
     try {
@@ -253,7 +254,10 @@ final class OpenIdConnect {
   }
 
   private static String cookie(String value, int seconds) {
-    return COOKIE + value + "; Path=/ui/oidc; Secure; HttpOnly; SameSite=Lax; Max-Age=" + seconds;
+    return COOKIE_PREFIX
+        + value
+        + "; Path=/ui/oidc; Secure; HttpOnly; SameSite=Lax; Max-Age="
+        + seconds;
   }
 
   static ApiException signInFailed(@Nullable String reason) {

@@ -13,7 +13,7 @@ import io.skep.diagnosis.verdict.ServiceHealth;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.DeploymentId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.stack.StackSpec;
@@ -127,7 +127,7 @@ record Overview(
               }
             });
     current.tasksByService().keySet().stream()
-        .filter(OneOff::isOneOff) // the tasks of "skep run", which belong to no real service
+        .filter(OneOffNames::isOneOff) // the tasks of "skep run", which belong to no real service
         .flatMap(id -> current.tasksOf(id).stream())
         .forEach(id -> putOneOff(next, current, id));
     return new Overview(current, number + 1, next, changedIds(rows, next), services);
@@ -135,7 +135,7 @@ record Overview(
 
   private void putOneOff(Map<String, Row> next, SwarmView current, TaskId id) {
     Versioned<Task> task = current.task(id).orElseThrow();
-    Action read = readAction(Kind.SERVICE, ReadableViews.labels(current, task.value()));
+    Action read = readAction(Kind.SERVICE, ReadableViews.serviceLabels(current, task.value()));
     put(
         next,
         id.value(),
@@ -157,7 +157,7 @@ record Overview(
         && old.fingerprint().equals(fingerprint)
         && old.faults().equals(faults)
         && Objects.equals(old.failedDeployment(), failedDeployment)
-        && time.isBefore(old.health().until())) {
+        && time.isBefore(old.health().validUntil())) {
       return old;
     }
     ServiceHealth health = ServiceHealth.of(current, id, time);
@@ -181,7 +181,7 @@ record Overview(
   /** When a health verdict may next change without an event; {@link Instant#MAX} if never. */
   Instant validUntil() {
     return serviceEntries.values().stream()
-        .map(each -> each.health().until())
+        .map(each -> each.health().validUntil())
         .min(Instant::compareTo)
         .orElse(Instant.MAX);
   }

@@ -3,7 +3,7 @@ package io.skep.api.ui;
 import io.skep.access.Rights;
 import io.skep.api.access.Identities;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -41,26 +41,26 @@ public final class OverviewRoute {
   private record ClientState(Overview overview, Rights rights) {}
 
   private @Nullable Feed feed;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Identities identities;
   private final Executor executor;
 
-  public OverviewRoute(Gate gate, Identities identities, Executor executor) {
+  public OverviewRoute(ManagerGate gate, Identities identities, Executor executor) {
     this.gate = gate;
     this.identities = identities;
     this.executor = executor;
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/overview", gate.localRead(gate.ofView(this::respond)));
+    routes.get("/skep/v1/overview", gate.onThisNode(gate.withView(this::respond)));
   }
 
   private CompletionStage<ApiResponse> respond(ApiRequest request, Supplier<SwarmView> view) {
     Rights rights = identities.rights(request.principal());
     if (!request.query().flag("follow")
         || AsOf.of(request.query(), request.headers()).isPresent()) {
-      return gate.manager()
-          .questions()
+      return gate.activeSwarm()
+          .queryPools()
           .submit(
               QueryPools.Kind.OVERVIEWS,
               request,
@@ -68,7 +68,7 @@ public final class OverviewRoute {
                   JsonResponses.one(
                       fullJson(request, view.get(), rights).getBytes(StandardCharsets.UTF_8)));
     }
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Feed changes = feed(swarm.view());
     long minIndex = view.get().index();
     Source<ByteString, ?> messages =
@@ -105,7 +105,7 @@ public final class OverviewRoute {
 
   private String fullJson(ApiRequest request, SwarmView view, Rights rights) {
     return Overview.EMPTY
-        .next(view, gate.time(request, view))
+        .next(view, gate.effectiveTime(request, view))
         .changesSince(Overview.EMPTY, rights, null);
   }
 
@@ -131,9 +131,9 @@ public final class OverviewRoute {
       this.live = live;
     }
 
-    /** Returns an overview newer than {@code known} that includes the event with this index. */
-    synchronized CompletionStage<Overview> nextAfter(Overview known, long index) {
-      if (latest.number() > known.number()
+    /** Returns an overview newer than {@code seen} that includes the event with this index. */
+    synchronized CompletionStage<Overview> nextAfter(Overview seen, long index) {
+      if (latest.number() > seen.number()
           && latest.view().index() >= index
           && Instant.now().isBefore(latest.validUntil())) {
         return CompletableFuture.completedFuture(latest);
@@ -152,7 +152,7 @@ public final class OverviewRoute {
           next ->
               next.view().index() >= index
                   ? CompletableFuture.completedFuture(next)
-                  : nextAfter(known, index));
+                  : nextAfter(seen, index));
     }
 
     /** Completes at the next event, or when a health verdict may change because time has passed. */

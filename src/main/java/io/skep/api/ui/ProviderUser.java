@@ -21,7 +21,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
   private static final List<String> VERIFIED_CLAIMS = List.of("email_verified", "xms_edov");
 
   /** Whether all needed claims are present, so that UserInfo need not be queried. */
-  boolean isComplete() {
+  boolean hasAllClaims() {
     return hasName()
         && (!groups().isEmpty() || isEntra())
         && (!mustBeVerified() || isEntra() || emailVerifications().findAny().isPresent());

@@ -122,8 +122,8 @@ final class ResourceUsers {
         .forEach((id, entry) -> networkJson(id, entry.value()).ifPresent(networks::add));
     ObjectNode json = Json.object();
     json.putArray("networks").addAll(sortedByName(networks.stream()));
-    json.putArray("secrets").addAll(payloadsJson(Kind.SECRET, view.shared().secrets()));
-    json.putArray("configs").addAll(payloadsJson(Kind.CONFIG, view.shared().configs()));
+    json.putArray("secrets").addAll(secretsOrConfigsJson(Kind.SECRET, view.shared().secrets()));
+    json.putArray("configs").addAll(secretsOrConfigsJson(Kind.CONFIG, view.shared().configs()));
     ArrayNode all = json.putArray("volumes");
     volumes.forEach((name, volume) -> all.add(volumeJson(name, volume)));
     return json;
@@ -151,7 +151,7 @@ final class ResourceUsers {
     return found;
   }
 
-  private List<ObjectNode> payloadsJson(Kind kind, Map<?, Versioned<SealedPayload>> all) {
+  private List<ObjectNode> secretsOrConfigsJson(Kind kind, Map<?, Versioned<SealedPayload>> all) {
     return sortedByName(
         all.entrySet().stream()
             .flatMap(

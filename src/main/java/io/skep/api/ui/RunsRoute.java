@@ -3,7 +3,7 @@ package io.skep.api.ui;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -40,13 +40,13 @@ public final class RunsRoute {
   /** An event that began a run. */
   private record RunStart(ServiceId job, long index, Instant time) {}
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor blockingExecutor;
 
   /** Caches finished runs by the start of the next run, because past states are costly. */
   private final SequencedMap<RunStart, JobRun> finishedRuns = new LinkedHashMap<>();
 
-  public RunsRoute(Gate gate, Executor blockingExecutor) {
+  public RunsRoute(ManagerGate gate, Executor blockingExecutor) {
     this.gate = gate;
     this.blockingExecutor = blockingExecutor;
   }
@@ -54,12 +54,12 @@ public final class RunsRoute {
   public void addTo(Router.Builder routes) {
     routes.get(
         "/skep/v1/services/{id}/runs",
-        gate.localRead(
+        gate.onThisNode(
             request -> CompletableFuture.supplyAsync(() -> respond(request), blockingExecutor)));
   }
 
   private ApiResponse respond(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     ObjectLookup.Found<ServiceId, Service> job = ObjectLookup.service(view, request.variable("id"));
     long limit = BoundedNumber.of(request.query(), "limit", 1, 100).orElse(20);
@@ -73,7 +73,7 @@ public final class RunsRoute {
               .cancellableBy(request)
               .eventsOf(EntityKind.SERVICE.persistenceId(job.id().value()));
       events
-          .backFrom(
+          .backwardsFrom(
               events.lastSequenceNr(),
               Math.max(1, events.lastSequenceNr() - MAX_RUNS),
               each -> asRunStart(job.id(), each))

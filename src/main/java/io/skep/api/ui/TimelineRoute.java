@@ -3,7 +3,7 @@ package io.skep.api.ui;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.PastViews;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.gate.SwarmHistory;
@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
  * changes that users requested; "routine" counts the skipped events of normal operation. The
  * "horizon" is the oldest event from which the history is complete.
  */
-public record TimelineRoute(Gate gate) {
+public record TimelineRoute(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/timeline", gate.localRead(this::respond));
+    routes.get("/skep/v1/timeline", gate.onThisNode(this::respond));
   }
 
   private CompletionStage<ApiResponse> respond(ApiRequest request) {
@@ -37,13 +37,13 @@ public record TimelineRoute(Gate gate) {
     }
     QueryPools.Kind kind = // selects the thread pool
         show.equals("actions") ? QueryPools.Kind.PAST : QueryPools.Kind.OVERVIEWS;
-    return gate.manager()
-        .questions()
+    return gate.activeSwarm()
+        .queryPools()
         .submit(kind, request, () -> ApiResponse.json(200, page(request, show)));
   }
 
   private ObjectNode page(ApiRequest request, String show) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     SwarmHistory history = swarm.history().cancellableBy(request);
     long until = BoundedNumber.of(request.query(), "until", 0, view.index()).orElse(view.index());
@@ -58,7 +58,7 @@ public record TimelineRoute(Gate gate) {
                         index,
                         known,
                         last ->
-                            history.after(
+                            history.eventsAfter(
                                 last, Math.clamp(index - last, 1, SwarmHistory.PAGE_SIZE))),
             ClientVisibility.of(request, swarm),
             Math.max(after, view.horizon().index()));

@@ -54,7 +54,7 @@ final class UiAssets {
               200,
               Optional.of("text/" + type + "; charset=utf-8"),
               List.of(),
-              new ApiResponse.Whole(ByteString.fromArrayUnsafe(in.readAllBytes())))
+              new ApiResponse.InMemory(ByteString.fromArrayUnsafe(in.readAllBytes())))
           .with("Content-Security-Policy", CONTENT_SECURITY_POLICY)
           .with("X-Content-Type-Options", "nosniff")
           .with("Cache-Control", "no-cache");

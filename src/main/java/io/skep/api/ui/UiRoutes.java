@@ -3,7 +3,7 @@ package io.skep.api.ui;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.skep.api.access.Sessions;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -38,14 +38,14 @@ public final class UiRoutes {
     ListenAddress open(ListenAddress.Tcp address) throws IOException;
   }
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Sessions sessions;
   private final PortOpener portOpener;
   private final Config oidcSettings;
   private final Executor blockingExecutor;
 
   public UiRoutes(
-      Gate gate,
+      ManagerGate gate,
       Sessions sessions,
       PortOpener portOpener,
       Config oidcSettings,
@@ -95,7 +95,7 @@ public final class UiRoutes {
   }
 
   private synchronized ApiResponse createLink(ApiRequest request) {
-    gate.manager(); // throws unless this node is a manager
+    gate.activeSwarm(); // throws unless this node is a manager
     ListenAddress loopback = loopback(request.json().path("port"));
     return ApiResponse.json(
         201,
@@ -103,7 +103,7 @@ public final class UiRoutes {
             "url",
             loopback.toString().replace("tcp:", "http:")
                 + "/ui/#link="
-                + sessions.createLink(request.principal(), List.of())));
+                + sessions.createOneTimeCode(request.principal(), List.of())));
   }
 
   /** Returns the requested loopback port, opening it if needed; none or 0 means any port. */

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * is a snapshot of the swarm's state. A {@link StackCommand} is one {@code docker stack deploy} or
  * {@code docker stack rm}, made of several requests.
  */
-record DeploymentUndo(ActiveSwarm swarm, SwarmView view, ApiRequest request, StackHistory stacks) {
+record DeploymentUndo(
+    ActiveSwarm swarm, SwarmView view, ApiRequest request, StackHistory stackHistory) {
   /** Returns the undo plan as JSON; empty if the query names no deployment. */
   Optional<ObjectNode> plan() {
     List<String> ids = request.query().all("request");
@@ -61,10 +62,10 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView view, ApiRequest request, Sta
         .findFirst()
         .filter(
             id ->
-                stacks
+                stackHistory
                     .newest(
                         stack,
-                        command -> stacks.changesSomething(command) && !isScaling(command),
+                        command -> stackHistory.changesSomething(command) && !isScaling(command),
                         requireNonNull(all.all().get(id)).index())
                     .isEmpty())
         .flatMap(id -> findById(id.value()));
@@ -80,7 +81,7 @@ record DeploymentUndo(ActiveSwarm swarm, SwarmView view, ApiRequest request, Sta
             .flatMap(service -> service.value().spec().label(StackSpec.NAMESPACE).stream())
             .filter(command.stack()::equals)
             .count();
-    return command.requests().size() < services && stacks.onlyScales(command);
+    return command.requests().size() < services && stackHistory.onlyScales(command);
   }
 
   /** Returns a one-step plan without details; the client gets those from the step's dry run. */

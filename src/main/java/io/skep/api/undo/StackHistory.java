@@ -61,14 +61,14 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
   /** Whether any request of the command changed an object, rather than resending its spec. */
   boolean changesSomething(StackCommand command) {
     return command.requests().stream()
-        .map(request -> history.after(request.index() - 1, 1).getFirst())
+        .map(request -> history.eventsAfter(request.index() - 1, 1).getFirst())
         .anyMatch(event -> !StackRequest.specIn(event).equals(previousSpec(event)));
   }
 
   /** Whether every request only scaled a service, as {@code docker service scale} does. */
   boolean onlyScales(StackCommand command) {
     return command.requests().stream()
-        .map(request -> history.after(request.index() - 1, 1).getFirst())
+        .map(request -> history.eventsAfter(request.index() - 1, 1).getFirst())
         .allMatch(
             event ->
                 StackRequest.specIn(event).orElse(null) instanceof ServiceSpec next
@@ -89,7 +89,7 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
     Instant pageStart = Instant.MAX;
     for (long cursor = Math.max(history.lastArchivedIndex(), until - SwarmHistory.PAGE_SIZE);
         cursor < until; ) {
-      List<LoggedEvent> events = history.after(cursor, (int) (until - cursor));
+      List<LoggedEvent> events = history.eventsAfter(cursor, (int) (until - cursor));
       for (LoggedEvent event : events) {
         if (event.index() <= until) {
           pageStart = pageStart.equals(Instant.MAX) ? event.recorded().meta().time() : pageStart;
@@ -109,7 +109,7 @@ record StackHistory(SwarmHistory history, EventVisibility visibility, long lastI
   private Optional<Record> previousSpec(LoggedEvent event) {
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events
-        .backFrom(
+        .backwardsFrom(
             events.lastSequenceNr(),
             1,
             stored ->

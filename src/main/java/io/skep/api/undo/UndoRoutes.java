@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.ClientVisibility;
-import io.skep.api.gate.Gate;
-import io.skep.api.gate.LostHistory;
+import io.skep.api.gate.HistoryErrors;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.QueryPools;
 import io.skep.api.gate.SwarmHistory;
 import io.skep.api.http.ApiException;
@@ -19,7 +19,7 @@ import io.skep.audit.history.EventVisibility;
 import io.skep.audit.undo.StackCommand;
 import io.skep.audit.undo.StackRequest;
 import io.skep.audit.undo.UndoPlan;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Instant;
@@ -36,9 +36,9 @@ import java.util.concurrent.CompletionStage;
  * earlier ones. The client sends them itself, so they are authorized and logged as usual.
  */
 public final class UndoRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
 
-  public UndoRoutes(Gate gate) {
+  public UndoRoutes(ManagerGate gate) {
     this.gate = gate;
   }
 
@@ -53,9 +53,9 @@ public final class UndoRoutes {
       throw new ApiException(
           400, "request: missing (expected: the id of a request, see the cause of its events)");
     }
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     return swarm
-        .questions()
+        .queryPools()
         .submit(
             QueryPools.Kind.PLANS,
             request,
@@ -71,42 +71,47 @@ public final class UndoRoutes {
 
   private static ObjectNode plan(ActiveSwarm swarm, ApiRequest request, Optional<Instant> since) {
     SwarmHistory history = swarm.history().cancellableBy(request);
-    SwarmView now = swarm.view().current();
+    SwarmView view = swarm.view().current();
     EventVisibility visibility = ClientVisibility.of(request, swarm);
-    StackHistory stacks = new StackHistory(history, visibility, now.index());
-    Optional<ObjectNode> deploymentPlan = new DeploymentUndo(swarm, now, request, stacks).plan();
+    StackHistory stackHistory = new StackHistory(history, visibility, view.index());
+    Optional<ObjectNode> deploymentPlan =
+        new DeploymentUndo(swarm, view, request, stackHistory).plan();
     if (deploymentPlan.isPresent()) {
       return deploymentPlan.get();
     }
-    List<StackCommand> commands = findStackCommands(request.query(), stacks, now);
+    List<StackCommand> commands = findStackCommands(request.query(), stackHistory, view);
     NavigableSet<Long> indexes = new TreeSet<>();
     commands.forEach(command -> command.requests().forEach(each -> indexes.add(each.index())));
     for (String id : new TreeSet<>(request.query().all("request"))) {
       if (id.indexOf(StackCommand.ID_SEPARATOR) < 0) {
         List<Long> found =
-            findEventIndexes(history, now.index(), id).stream()
+            findEventIndexes(history, view.index(), id).stream()
                 .filter(
                     index ->
-                        visibility.canSeeBeforeAndAfter(history.after(index - 1, 1).getFirst()))
+                        visibility.canSeeBeforeAndAfter(
+                            history.eventsAfter(index - 1, 1).getFirst()))
                 .toList();
         if (found.isEmpty()) {
-          throw LostHistory.notFound(now, "request " + id + " changed nothing, or does not exist");
+          throw HistoryErrors.notFound(
+              view, "request " + id + " changed nothing, or does not exist");
         }
         indexes.addAll(found);
       }
     }
     if (!indexes.isEmpty()) {
-      LostHistory.requireRetained(now, indexes.first() - 1);
+      HistoryErrors.requireRetained(view, indexes.first() - 1);
     }
-    SwarmView readable = visibility.readableView(now);
+    SwarmView readable = visibility.readableView(view);
     UndoPlan uncheckedPlan =
         UndoPlan.of(
-            indexes.reversed().stream().map(index -> history.after(index - 1, 1).getFirst()),
+            indexes.reversed().stream().map(index -> history.eventsAfter(index - 1, 1).getFirst()),
             index ->
-                swarm.view().at(index - 1, after -> history.after(after, SwarmHistory.PAGE_SIZE)),
-            now,
+                swarm
+                    .view()
+                    .at(index - 1, after -> history.eventsAfter(after, SwarmHistory.PAGE_SIZE)),
+            view,
             readable,
-            Masking.unless(request.query().flag("reveal")));
+            SecretMasking.unlessRevealed(request.query().flag("reveal")));
     UndoPlan plan =
         UndoSecretCheck.withConflicts(
             UndoWriterCheck.withFindings(uncheckedPlan, readable), request.readRights());
@@ -116,35 +121,35 @@ public final class UndoRoutes {
     plan.conflicts().forEach(json.putArray("conflicts")::add);
     plan.notes().forEach(json.putArray("notes")::add);
     ArrayNode listed = json.putArray("stacks");
-    since.map(stacks::since).orElse(commands).forEach(command -> listed.add(json(command)));
+    since.map(stackHistory::since).orElse(commands).forEach(command -> listed.add(json(command)));
     return json;
   }
 
   /** Finds the {@code docker stack} commands that the query names by stack or by command ID. */
   private static List<StackCommand> findStackCommands(
-      Query query, StackHistory stacks, SwarmView now) {
+      Query query, StackHistory stackHistory, SwarmView view) {
     List<StackCommand> commands = new ArrayList<>();
     for (String stack : query.all("stack")) {
       commands.add(
-          stacks
-              .newest(stack, stacks::changesSomething)
+          stackHistory
+              .newest(stack, stackHistory::changesSomething)
               .orElseThrow(
-                  () -> LostHistory.notFound(now, "stack " + stack + " was never deployed")));
+                  () -> HistoryErrors.notFound(view, "stack " + stack + " was never deployed")));
     }
     for (String id : query.all("request")) {
       int at = id.lastIndexOf(StackCommand.ID_SEPARATOR);
       if (at >= 0) {
         String first = id.substring(at + 1);
         commands.add(
-            stacks
+            stackHistory
                 .newest(
                     id.substring(0, at),
                     command ->
                         command.requests().stream().anyMatch(each -> each.id().equals(first)))
                 .orElseThrow(
                     () ->
-                        LostHistory.notFound(
-                            now, "request " + id + " changed nothing, or does not exist")));
+                        HistoryErrors.notFound(
+                            view, "request " + id + " changed nothing, or does not exist")));
       }
     }
     return commands;
@@ -190,7 +195,7 @@ public final class UndoRoutes {
       SwarmHistory history, long from, long until, String requestId) {
     List<Long> found = new ArrayList<>();
     for (long cursor = from; cursor < until; ) {
-      List<LoggedEvent> page = history.after(cursor, (int) (until - cursor));
+      List<LoggedEvent> page = history.eventsAfter(cursor, (int) (until - cursor));
       page.stream()
           .filter(
               event ->

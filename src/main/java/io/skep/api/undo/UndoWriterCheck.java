@@ -6,14 +6,14 @@ import io.skep.entity.deployment.ServiceStep.Version;
 import io.skep.model.EntityKind;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.orchestrator.deploy.draft.SecondWriters;
+import io.skep.orchestrator.deploy.draft.SecondWriterCheck;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Checks whether an undo would make a service write to the storage of another running service, by
- * the same rule as for deployments ({@link SecondWriters}).
+ * the same rule as for deployments ({@link SecondWriterCheck}).
  */
 final class UndoWriterCheck {
   private UndoWriterCheck() {}
@@ -27,7 +27,7 @@ final class UndoWriterCheck {
             .filter(step -> step.kind() == EntityKind.SERVICE)
             .map(step -> toServiceStep(step, readable))
             .toList();
-    new SecondWriters(steps, notes, conflicts).check(readable, ""); // no stack name
+    new SecondWriterCheck(steps, notes, conflicts).check(readable, ""); // no stack name
     return new UndoPlan(plan.steps(), conflicts, notes);
   }
 

@@ -14,7 +14,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Recorded;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.RestartHistory;
 import io.skep.state.Slot;
@@ -88,7 +88,7 @@ final class ChartMarks {
   private void markDeploys(EntityEvents events) {
     Iterator<Recorded<?>> specs =
         events
-            .<Recorded<?>>backFrom(
+            .<Recorded<?>>backwardsFrom(
                 events.lastSequenceNr(),
                 Math.max(1, events.lastSequenceNr() - MAX_MARKS),
                 stored -> Optional.of(LoggedEvents.of(stored).recorded()))
@@ -155,7 +155,7 @@ final class ChartMarks {
     List<String> fields =
         old == null || !old.image().equals(spec.image())
             ? List.of()
-            : Differences.of(Masking.ON, view).between(old, spec).stream()
+            : Differences.of(SecretMasking.ON, view).between(old, spec).stream()
                 .map(each -> each.field().split(" ", 2)[0])
                 .distinct()
                 .toList();

@@ -6,7 +6,7 @@ import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.AsOf;
@@ -34,14 +34,14 @@ import java.util.function.Supplier;
 
 /** {@code GET /skep/v1/hosts}: each node's load, memory and disks, or since when it is down. */
 public record HostsRoute(
-    Gate gate,
+    ManagerGate gate,
     UsageQueries queries,
     Function<Principal, Rights> rights,
     Executor blockingExecutor) {
   private static final int MAX_QUERIED_NODES = 1_000;
 
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/hosts", gate.localRead(gate.ofView(this::listHosts)));
+    routes.get("/skep/v1/hosts", gate.onThisNode(gate.withView(this::listHosts)));
   }
 
   private CompletionStage<ApiResponse> listHosts(
@@ -85,7 +85,7 @@ public record HostsRoute(
     if (AsOf.of(request.query(), request.headers()).isPresent()) {
       return Optional.of("it is measured only for the present");
     }
-    return view.allows(Feature.HOST_LOAD)
+    return view.supports(Feature.HOST_LOAD)
         ? Optional.empty()
         : Optional.of("the upgrade of the swarm is not finished");
   }
@@ -94,7 +94,7 @@ public record HostsRoute(
     ObjectNode json = Json.object().put("id", id.value());
     if (view.node(id).orElseThrow().value().isDown()) {
       EntityEvents events =
-          gate.manager().history().eventsOf(EntityKind.NODE.persistenceId(id.value()));
+          gate.activeSwarm().history().eventsOf(EntityKind.NODE.persistenceId(id.value()));
       NodeOutage.downSince(events, view.index())
           .ifPresent(time -> json.put("downSince", time.toEpochMilli()));
     }

@@ -1,7 +1,7 @@
 package io.skep.api.usage;
 
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -37,10 +37,10 @@ public final class UsageQueries {
   /** The responses by node ID. An agent is the part of Skep that runs tasks on a node. */
   record Answers(Map<String, AgentAnswer> nodes) {}
 
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Supplier<AgentQuestions> agents;
 
-  public UsageQueries(Gate gate, Supplier<AgentQuestions> agents) {
+  public UsageQueries(ManagerGate gate, Supplier<AgentQuestions> agents) {
     this.gate = gate;
     this.agents = agents;
   }
@@ -77,14 +77,14 @@ public final class UsageQueries {
   }
 
   private CompletionStage<ApiResponse> queryAgents(ApiRequest request) {
-    ForwardedQuery forwarded = InternalRequest.read(request, ForwardedQuery.class);
-    SwarmView view = gate.manager().view().current();
+    ForwardedQuery forwarded = InternalRequest.parseBody(request, ForwardedQuery.class);
+    SwarmView swarm = gate.activeSwarm().view().current();
     Map<String, AgentAnswer> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             forwarded.nodes().stream()
                 .map(
                     node ->
-                        queryAgent(view, node, forwarded.question())
+                        queryAgent(swarm, node, forwarded.question())
                             .thenAccept(answer -> answers.put(node.value(), answer))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
@@ -92,8 +92,8 @@ public final class UsageQueries {
   }
 
   private CompletionStage<AgentAnswer> queryAgent(
-      SwarmView view, NodeId id, AgentQuestion question) {
-    Node node = view.node(id).map(Versioned::value).orElse(null);
+      SwarmView swarm, NodeId id, AgentQuestion question) {
+    Node node = swarm.node(id).map(Versioned::value).orElse(null);
     if (node == null || node.isDown()) {
       return unable(node == null ? "it was removed" : "it is down");
     }

@@ -7,7 +7,7 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.BoundedNumber;
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param interval this manager's sampling interval, which is a chart's shortest step
  */
 public record UsageRoutes(
-    Gate gate,
+    ManagerGate gate,
     UsageQueries queries,
     Function<Principal, Rights> rights,
     Duration interval,
@@ -67,8 +67,8 @@ public record UsageRoutes(
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/skep/v1/services/{id}/usage", gate.localRead(this::serviceUsage))
-        .get("/skep/v1/nodes/{id}/usage", gate.localRead(this::nodeUsage));
+        .get("/skep/v1/services/{id}/usage", gate.onThisNode(this::serviceUsage))
+        .get("/skep/v1/nodes/{id}/usage", gate.onThisNode(this::nodeUsage));
   }
 
   private UsageChart chart(ApiRequest request) {
@@ -77,7 +77,7 @@ public record UsageRoutes(
   }
 
   private CompletionStage<ApiResponse> serviceUsage(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = swarm.view().current();
     ObjectLookup.Found<ServiceId, Service> found =
         ObjectLookup.service(view, request.variable("id"));
@@ -183,10 +183,10 @@ public record UsageRoutes(
   }
 
   private CompletionStage<ApiResponse> nodeUsage(ApiRequest request) {
-    SwarmView view = gate.manager().view().current();
+    SwarmView view = gate.activeSwarm().view().current();
     ObjectLookup.Found<NodeId, Node> found = ObjectLookup.node(view, request.variable("id"));
     UsageChart chart = chart(request);
-    Map<String, String> names = readableServices(view, rights.apply(request.principal()));
+    Map<String, String> names = readableServiceNames(view, rights.apply(request.principal()));
     return queries
         .query(List.of(found.id()), chart.usageQuery(List.copyOf(names.keySet()), 0))
         .thenApplyAsync(
@@ -220,7 +220,7 @@ public record UsageRoutes(
             blockingExecutor);
   }
 
-  private static Map<String, String> readableServices(SwarmView view, Rights rights) {
+  private static Map<String, String> readableServiceNames(SwarmView view, Rights rights) {
     Map<String, String> names = new TreeMap<>();
     view.services()
         .forEach(

@@ -1,7 +1,7 @@
 package io.skep.api.volume;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the requests that create, update or remove cluster volumes. They run on the leader. */
-public record VolumeChanges(Gate gate, Idempotency idempotency) {
+public record VolumeChanges(ManagerGate gate, Idempotency idempotency) {
 
   /** The body of an update request. Only the availability can be changed. */
   @DockerJson
@@ -36,7 +36,7 @@ public record VolumeChanges(Gate gate, Idempotency idempotency) {
     record Spec(@Nullable String availability) {}
   }
 
-  public VolumeChanges(Gate gate, Duration idempotencyKeyTtl) {
+  public VolumeChanges(ManagerGate gate, Duration idempotencyKeyTtl) {
     this(gate, new Idempotency(gate, idempotencyKeyTtl));
   }
 
@@ -48,7 +48,7 @@ public record VolumeChanges(Gate gate, Idempotency idempotency) {
 
   /** Validates a new spec, or throws {@link ApiException}, and resolves its secrets to IDs. */
   public static VolumeSpec validateAndResolve(SwarmView view, VolumeSpec sent) {
-    ErrorResponses.require(VolumeSpecs.check(sent));
+    ErrorResponses.throwIfRejected(VolumeSpecs.check(sent));
     return VolumeRules.resolveSecrets(view, sent);
   }
 
@@ -61,22 +61,23 @@ public record VolumeChanges(Gate gate, Idempotency idempotency) {
   }
 
   Handler createHandler() {
-    return gate.onLeader(idempotency.once(this::create));
+    return gate.onLeader(idempotency.oncePerKey(this::create));
   }
 
   Handler updateHandler() {
     return gate.onLeader(
-        idempotency.once(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::update)));
+        idempotency.oncePerKey(
+            Mutations.handlerFor(gate, EntityKind.VOLUME, VolumeChanges::update)));
   }
 
   Handler removeHandler() {
-    return gate.onLeader(Mutations.ofObject(gate, EntityKind.VOLUME, VolumeChanges::remove));
+    return gate.onLeader(Mutations.handlerFor(gate, EntityKind.VOLUME, VolumeChanges::remove));
   }
 
   private CompletionStage<ApiResponse> create(ApiRequest request) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     VolumeSpec sent = DockerMapper.read(request.json(), VolumeSpec.class);
-    return Mutations.run(
+    return Mutations.runAudited(
         swarm,
         request,
         EntityKind.VOLUME,
@@ -102,7 +103,7 @@ public record VolumeChanges(Gate gate, Idempotency idempotency) {
     if (availability == null) {
       return CompletableFuture.completedFuture(ApiResponse.empty(200));
     }
-    ErrorResponses.require(VolumeSpecs.checkAvailability(availability));
+    ErrorResponses.throwIfRejected(VolumeSpecs.checkAvailability(availability));
     return send(swarm, request, id, new VolumeCommand.UpdateVolume(availability, version))
         .thenApply(_ -> ApiResponse.empty(200));
   }
@@ -125,7 +126,7 @@ public record VolumeChanges(Gate gate, Idempotency idempotency) {
       ActiveSwarm swarm, ApiRequest request, VolumeId id, VolumeCommand command) {
     return swarm
         .commands()
-        .volume(id, command, ErrorResponses.meta(request))
+        .volume(id, command, ErrorResponses.commandMeta(request))
         .thenAccept(ErrorResponses::requireDone);
   }
 }

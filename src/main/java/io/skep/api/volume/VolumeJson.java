@@ -31,10 +31,10 @@ final class VolumeJson {
     ObjectNode cluster = json.putObject("ClusterVolume").put("ID", id.value());
     cluster.putObject("Version").put("Index", entry.index());
     cluster.put("CreatedAt", GoTime.format(volume.createdAt()));
-    cluster.put("UpdatedAt", GoTime.format(entry.unshiftedUpdatedAt(volume.updatedAt())));
+    cluster.put("UpdatedAt", GoTime.format(entry.wallClockUpdatedAt(volume.updatedAt())));
     cluster.set("Spec", DockerMapper.tree(spec.clusterVolumeSpec()));
     volume
-        .activeAttachments()
+        .attachmentsWithAccess()
         .forEach(each -> cluster.withArrayProperty("PublishStatus").add(publishStatus(each)));
     VolumeInfo info = volume.info();
     if (info != null) {

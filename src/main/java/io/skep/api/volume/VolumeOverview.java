@@ -6,7 +6,7 @@ import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Json;
@@ -43,9 +43,10 @@ import java.util.function.Supplier;
  * {@code slots} ("keepers") are the replicas that picked a volume from its group and get it again.
  * An attachment is {@code presumed} if it is only assumed because the log may have lost events.
  */
-public record VolumeOverview(Gate gate) {
+public record VolumeOverview(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
-    routes.get("/skep/v1/volumes", LimitedReads.reading(gate, gate.ofView(VolumeOverview::list)));
+    routes.get(
+        "/skep/v1/volumes", LimitedReads.filteredRead(gate, gate.withView(VolumeOverview::list)));
   }
 
   private static CompletionStage<ApiResponse> list(

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.access.Action;
 import io.skep.access.Kind;
 import io.skep.access.Verb;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
@@ -35,14 +35,14 @@ import java.util.function.UnaryOperator;
 public final class VolumeRoutes {
   private final LocalVolumeRequests local;
   private final SwarmLifecycle lifecycle;
-  private final Gate gate;
+  private final ManagerGate gate;
   private final VolumeChanges changes;
 
   public VolumeRoutes(
       EngineProxy engineProxy, SwarmLifecycle lifecycle, Duration idempotencyKeyTtl) {
     this.local = new LocalVolumeRequests(engineProxy);
     this.lifecycle = lifecycle;
-    this.gate = new Gate(lifecycle);
+    this.gate = new ManagerGate(lifecycle);
     this.changes = new VolumeChanges(gate, idempotencyKeyTtl);
   }
 
@@ -53,7 +53,7 @@ public final class VolumeRoutes {
         .post("/volumes/create", byScope(changes.createHandler(), local::forward))
         .get(
             "/volumes/{name}",
-            byScope(gate.localRead(gate.ofView(VolumeRoutes::inspect)), this::forwardToEngine))
+            byScope(gate.onThisNode(gate.withView(VolumeRoutes::inspect)), this::forwardToEngine))
         .on("PUT", "/volumes/{name}", this::update)
         .delete(
             "/volumes/{name}",
@@ -68,7 +68,8 @@ public final class VolumeRoutes {
   /** Forwards to the engine. A 404 gets Swarm's message if a cluster volume could be meant. */
   private CompletionStage<ApiResponse> forwardToEngine(ApiRequest request) {
     boolean mayBeCluster =
-        VolumeScope.supportsClusterVolumes(request.version()) && lifecycle.manager().isPresent();
+        VolumeScope.supportsClusterVolumes(request.version())
+            && lifecycle.activeSwarm().isPresent();
     return local
         .forward(request)
         .thenApply(
@@ -81,7 +82,7 @@ public final class VolumeRoutes {
   private CompletionStage<ApiResponse> list(ApiRequest request) {
     boolean isHistorical = AsOf.of(request.query(), request.headers()).isPresent();
     return isHistorical || !request.readRights().allows(new Action(Verb.READ, Kind.VOLUME))
-        ? gate.localRead(gate.ofView(VolumeRoutes::listCluster)).handle(request)
+        ? gate.onThisNode(gate.withView(VolumeRoutes::listCluster)).handle(request)
         : listLocalAndCluster(request);
   }
 
@@ -108,7 +109,7 @@ public final class VolumeRoutes {
                   failure ->
                       body.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)
                           .add(String.valueOf(failure.getMessage())),
-                  () -> addVolumes(body, gate.manager().view().current(), request));
+                  () -> addVolumes(body, gate.activeSwarm().view().current(), request));
               return ApiResponse.json(200, body);
             });
   }
@@ -137,7 +138,7 @@ public final class VolumeRoutes {
   }
 
   private CompletionStage<ApiResponse> update(ApiRequest request) {
-    if (lifecycle.manager().isEmpty()) {
+    if (lifecycle.activeSwarm().isEmpty()) {
       throw new ApiException(
           503, "volume update only valid for cluster volumes, but swarm is unavailable");
     }

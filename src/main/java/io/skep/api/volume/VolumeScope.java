@@ -5,7 +5,7 @@ import io.skep.access.Kind;
 import io.skep.access.Rights;
 import io.skep.access.Verb;
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.ApiVersion;
 import io.skep.api.http.AsOf;
@@ -85,7 +85,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
   }
 
   private boolean targetsClusterVolume(IncomingRequest request, Verb verb, Rights rights) {
-    ActiveSwarm swarm = lifecycle.manager().orElse(null);
+    ActiveSwarm swarm = lifecycle.activeSwarm().orElse(null);
     boolean clusterAllowed = rights.allowsSome(new Action(verb, Kind.CLUSTER_VOLUME));
     boolean localAllowed = rights.allows(new Action(verb, Kind.VOLUME));
     // Route a client that may only read cluster volumes there, so the denial names that right.
@@ -103,9 +103,9 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
       return false;
     }
     if (!VolumeLookup.exists(swarm.view().current(), name)
-        && !Gate.acceptsStale(request.head().headers())) {
+        && !ManagerGate.acceptsStale(request.head().headers())) {
       // This manager's state may be stale, so catch up. Without a leader, the 404 stands.
-      Gate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
+      ManagerGate.upToDate(lifecycle).exceptionally(_ -> null).toCompletableFuture().join();
     }
     return VolumeLookup.exists(swarm.view().current(), name);
   }

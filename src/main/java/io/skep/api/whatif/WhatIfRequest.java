@@ -18,8 +18,8 @@ import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.validation.InsertedDefaults;
 import io.skep.state.SwarmView;
-import io.skep.whatif.Changes;
-import io.skep.whatif.Changes.NewNodes;
+import io.skep.whatif.WhatIfChanges;
+import io.skep.whatif.WhatIfChanges.NewNodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,7 +51,7 @@ record WhatIfRequest(JsonNode json) {
   }
 
   /** Returns the changes, which may name objects that exist at the range's start or now. */
-  Changes changes(SwarmView start, SwarmView now, ApiVersion version, Limits limits) {
+  WhatIfChanges changes(SwarmView start, SwarmView now, ApiVersion apiVersion, Limits limits) {
     Set<NodeId> removedNodes = new HashSet<>();
     for (JsonNode name : list("withoutNodes")) {
       removedNodes.add(
@@ -62,7 +62,7 @@ record WhatIfRequest(JsonNode json) {
       Found<ServiceId, Service> service =
           findInEither(start, now, spec.getKey(), ObjectLookup::service);
       try {
-        ServiceSpec sent = DockerMapper.serviceSpec(spec.getValue(), version);
+        ServiceSpec sent = DockerMapper.serviceSpec(spec.getValue(), apiVersion);
         ServiceSpec currentSpec = now.service(service.id()).orElse(service.entry()).value().spec();
         specs.put(
             service.id(),
@@ -73,8 +73,8 @@ record WhatIfRequest(JsonNode json) {
             refused.status(), "spec of " + service.value().name() + ": " + refused.message());
       }
     }
-    ErrorResponses.require(LimitRules.checkTogether(limits, now, specs));
-    return new Changes(removedNodes, addedNodes(limits.max(Limit.WHAT_IF_NODES)), specs);
+    ErrorResponses.throwIfRejected(LimitRules.checkSwarmTotals(limits, now, specs));
+    return new WhatIfChanges(removedNodes, addedNodes(limits.max(Limit.WHAT_IF_NODES)), specs);
   }
 
   private static <T> T findInEither(

@@ -1,7 +1,7 @@
 package io.skep.api.whatif;
 
 import io.skep.api.gate.ActiveSwarm;
-import io.skep.api.gate.Gate;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -23,16 +23,16 @@ import java.util.concurrent.Executor;
  * simulation stops when the client disconnects.
  */
 public final class WhatIfRoutes {
-  private final Gate gate;
+  private final ManagerGate gate;
   private final Executor diskReadExecutor;
 
-  public WhatIfRoutes(Gate gate, Executor diskReadExecutor) {
+  public WhatIfRoutes(ManagerGate gate, Executor diskReadExecutor) {
     this.gate = gate;
     this.diskReadExecutor = diskReadExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.post("/skep/v1/what-if", gate.localRead(this::simulate));
+    return routes.post("/skep/v1/what-if", gate.onThisNode(this::simulate));
   }
 
   private CompletionStage<ApiResponse> simulate(ApiRequest request) {
@@ -47,34 +47,34 @@ public final class WhatIfRoutes {
   }
 
   private CompletionStage<ApiResponse> simulate(ApiRequest request, WhatIfRequest body, AsOf from) {
-    ActiveSwarm swarm = gate.manager();
+    ActiveSwarm swarm = gate.activeSwarm();
     Optional<AsOf> to = body.to();
-    SwarmView now = swarm.view().current();
+    SwarmView currentView = swarm.view().current();
     return gate.view(from, request)
         .thenCombineAsync(
             to.map(moment -> gate.index(moment, request))
-                .orElseGet(() -> CompletableFuture.completedStage(now.index())),
+                .orElseGet(() -> CompletableFuture.completedStage(currentView.index())),
             (start, lastIndex) -> {
-              RecordedPeriod time =
+              RecordedPeriod period =
                   new RecordedPeriod(
                       start,
                       timeOf(swarm, from),
                       to.map(moment -> timeOf(swarm, moment)).orElse(request.receivedAt()),
                       swarm
                           .history()
-                          .from(start.index())
+                          .streamAfter(start.index())
                           .takeWhile(event -> event.index() <= lastIndex)
                           .iterator());
-              if (!time.start().isBefore(time.end())) {
+              if (!period.start().isBefore(period.end())) {
                 throw new ApiException(
-                    400, "to: %s (expected: after %s)".formatted(time.end(), time.start()));
+                    400, "to: %s (expected: after %s)".formatted(period.end(), period.start()));
               }
               return ApiResponse.stream(
                   200,
                   Optional.of("text/event-stream"),
                   WhatIfRun.start(
-                          time,
-                          body.changes(start, now, request.version(), swarm.limits()),
+                          period,
+                          body.changes(start, currentView, request.version(), swarm.limits()),
                           swarm.limits())
                       .progress());
             },
@@ -85,7 +85,13 @@ public final class WhatIfRoutes {
     return switch (moment) {
       case AsOf.Time(Instant time) -> time;
       case AsOf.Event(long index) ->
-          swarm.history().after(Math.max(0, index - 1), 1).getFirst().recorded().meta().time();
+          swarm
+              .history()
+              .eventsAfter(Math.max(0, index - 1), 1)
+              .getFirst()
+              .recorded()
+              .meta()
+              .time();
     };
   }
 }

@@ -9,11 +9,11 @@ import io.skep.journal.JournalUnavailableException;
 import io.skep.model.Failures;
 import io.skep.model.limit.Limit;
 import io.skep.model.limit.Limits;
-import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedPeriod;
 import io.skep.whatif.Report;
 import io.skep.whatif.TooManyEventsException;
 import io.skep.whatif.WhatIf;
+import io.skep.whatif.WhatIfChanges;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +50,7 @@ final class WhatIfRun {
   private volatile int percent;
   private volatile boolean cancelled;
 
-  private WhatIfRun(RecordedPeriod history, Changes changes, Limits limits) {
+  private WhatIfRun(RecordedPeriod history, WhatIfChanges changes, Limits limits) {
     timeout = Duration.ofSeconds(limits.max(Limit.WHAT_IF_TIME));
     deadlineNanos = System.nanoTime() + timeout.toNanos();
     report =
@@ -61,7 +61,7 @@ final class WhatIfRun {
   }
 
   /** Starts a simulation; throws {@link ApiException} 429 if another one is running. */
-  static WhatIfRun start(RecordedPeriod history, Changes changes, Limits limits) {
+  static WhatIfRun start(RecordedPeriod history, WhatIfChanges changes, Limits limits) {
     if (!RUN_PERMIT.tryAcquire()) {
       throw new ApiException(
           429, "another what-if is being answered by this manager; try again when it is done");

@@ -2,7 +2,7 @@ package io.skep.audit.archive;
 
 import com.exceptionfactory.jagged.PayloadException;
 import io.skep.audit.proof.ExportVerifier;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.external.files.AgeStreams;
 import io.skep.external.files.Directories;
 import java.io.BufferedInputStream;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
   private static final Comparator<Piece> OLDEST_FIRST =
-      Comparator.comparing(Piece::time).thenComparingLong(Piece::last);
+      Comparator.comparing(Piece::time).thenComparingLong(Piece::lastIndex);
 
   /** Opens the archive in a directory or, given a piece's file, the archive up to that piece. */
   public static Archive open(Path path, List<String> keys) throws IOException {
@@ -47,7 +47,8 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
               .flatMap(file -> parsePiece(file).stream())
               .filter(
                   piece ->
-                      last.map(end -> piece.equals(end) || piece.last() < end.first()).orElse(true))
+                      last.map(end -> piece.equals(end) || piece.lastIndex() < end.firstIndex())
+                          .orElse(true))
               .toList());
     }
   }
@@ -69,15 +70,15 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
 
   /** Returns a piece's predecessor. If several end right before it, its header decides. */
   private Optional<Piece> predecessor(Piece next) {
-    if (pieces.stream().filter(piece -> piece.last() + 1 == next.first()).count() < 2) {
-      return pieceBefore(next.first());
+    if (pieces.stream().filter(piece -> piece.lastIndex() + 1 == next.firstIndex()).count() < 2) {
+      return pieceBefore(next.firstIndex());
     }
     try {
-      return Piece.parse(read(next, ExportVerifier::startOf).piece())
-          .filter(piece -> piece.last() < next.first())
-          .or(() -> pieceBefore(next.first()));
-    } catch (ForgedException _) {
-      return pieceBefore(next.first()); // The error is reported when that piece is read.
+      return Piece.parse(read(next, ExportVerifier::startOf).previousFile())
+          .filter(piece -> piece.lastIndex() < next.firstIndex())
+          .or(() -> pieceBefore(next.firstIndex()));
+    } catch (VerificationException _) {
+      return pieceBefore(next.firstIndex()); // The error is reported when that piece is read.
     }
   }
 
@@ -92,19 +93,20 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
    * names. Events before the oldest piece do not count, because old pieces may be stored elsewhere.
    */
   public Optional<String> firstGap(long end) {
-    long next = pieces.stream().mapToLong(Piece::first).min().orElse(end + 1);
+    long next = pieces.stream().mapToLong(Piece::firstIndex).min().orElse(end + 1);
     long last = end;
-    for (Piece piece : pieces.stream().sorted(Comparator.comparingLong(Piece::first)).toList()) {
-      if (piece.first() > next) {
-        last = Math.min(end, piece.first() - 1);
+    for (Piece piece :
+        pieces.stream().sorted(Comparator.comparingLong(Piece::firstIndex)).toList()) {
+      if (piece.firstIndex() > next) {
+        last = Math.min(end, piece.firstIndex() - 1);
         break;
       }
-      next = Math.max(next, piece.last() + 1);
+      next = Math.max(next, piece.lastIndex() + 1);
     }
     return next > last ? Optional.empty() : Optional.of(next + " to " + last);
   }
 
-  public Optional<Piece> firstEmpty() {
+  public Optional<Piece> firstEmptyPiece() {
     return chain().stream()
         .filter(piece -> directory.resolve(piece.name()).toFile().length() == 0)
         .findFirst();
@@ -113,37 +115,37 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
   /** Returns the last piece that ends before the event with this index. */
   Optional<Piece> pieceBefore(long index) {
     return pieces.stream()
-        .filter(piece -> piece.last() < index)
-        .max(Comparator.comparingLong(Piece::last).thenComparing(OLDEST_FIRST));
+        .filter(piece -> piece.lastIndex() < index)
+        .max(Comparator.comparingLong(Piece::lastIndex).thenComparing(OLDEST_FIRST));
   }
 
   /** Reads the decrypted content of a piece, which is a log export. */
   @FunctionalInterface
   public interface Reader<T> {
-    T read(InputStream export) throws IOException, ForgedException;
+    T read(InputStream export) throws IOException, VerificationException;
   }
 
   /** Decrypts and reads a piece; throws if it is missing, cannot be decrypted or was altered. */
-  public <T> T read(Piece piece, Reader<T> reader) throws ForgedException {
+  public <T> T read(Piece piece, Reader<T> reader) throws VerificationException {
     return read(directory.resolve(piece.name()), keys, piece, reader);
   }
 
   static <T> T read(Path path, List<String> keys, Piece piece, Reader<T> reader)
-      throws ForgedException {
+      throws VerificationException {
     try (FileChannel file = FileChannel.open(path);
         InputStream export = new BufferedInputStream(AgeStreams.decrypting(file, keys))) {
       return reader.read(export);
     } catch (NoSuchFileException e) {
-      throw new ForgedException(piece + " is missing");
+      throw new VerificationException(piece + " is missing");
     } catch (AgeStreams.WrongKeyException e) {
-      throw new ForgedException(
+      throw new VerificationException(
           piece + " does not open with this key, or its beginning is damaged");
     } catch (PayloadException e) {
-      throw new ForgedException(piece + " is damaged or cut off");
-    } catch (ForgedException e) {
-      throw new ForgedException(piece + ": " + e.getMessage());
+      throw new VerificationException(piece + " is damaged or cut off");
+    } catch (VerificationException e) {
+      throw new VerificationException(piece + ": " + e.getMessage());
     } catch (IOException e) {
-      throw new ForgedException(piece + " cannot be read: " + e);
+      throw new VerificationException(piece + " cannot be read: " + e);
     }
   }
 

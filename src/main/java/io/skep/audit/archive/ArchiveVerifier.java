@@ -6,9 +6,9 @@ import io.skep.audit.proof.ExportStart;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import io.skep.audit.proof.ExportVerifier.Verified;
-import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Gaps;
 import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.VerificationException;
 import io.skep.audit.proof.VerifierKey;
 import io.skep.model.EntityKind;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
 
   /** Verifies an export and all pieces before it. Throws if the export itself is invalid. */
   public Result verify(InputStream export, List<VerifierKey> keys)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     Verified newest = ExportVerifier.verify(export, keys, knownCheckpoint, this);
     verifiedEvents = newest.checkpoint().size() - newest.start().archivedIndex();
     emptiedEvents = newest.emptiedEvents();
@@ -86,7 +86,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   public Result verify(List<VerifierKey> keys) {
     Piece last = archive.chain().getLast();
     Optional<Verified> newest = verify(last, keys, knownCheckpoint, true);
-    verifyBackwards(newest.map(Verified::start).orElseGet(() -> guessStart(last.first())));
+    verifyBackwards(newest.map(Verified::start).orElseGet(() -> guessStart(last.firstIndex())));
     return result(newest.orElse(null), " (if a later record does, also give an export as FILE)");
   }
 
@@ -95,7 +95,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
       if (problems.isEmpty()) {
         gaps.requireRecorded(); // retention must have recorded that it erased them
       }
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       problems.add(e.getMessage() + hint);
     }
     return new Result(
@@ -116,11 +116,11 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private void verifyBackwards(ExportStart from) {
     ExportStart next = from;
     boolean isVouchedFor = true;
-    while (!next.piece().isEmpty() || next.archivedIndex() > 0) {
+    while (!next.previousFile().isEmpty() || next.archivedIndex() > 0) {
       ExportStart start = next;
       Piece piece =
-          Piece.parse(start.piece())
-              .filter(it -> start.archivedIndex() == 0 || it.last() == start.archivedIndex())
+          Piece.parse(start.previousFile())
+              .filter(it -> start.archivedIndex() == 0 || it.lastIndex() == start.archivedIndex())
               .orElse(null);
       if (piece == null) {
         problems.add(
@@ -129,7 +129,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
         continue;
       }
       boolean coversCheckpoint =
-          knownCheckpoint != null && knownCheckpoint.checkpoint().size() <= piece.last();
+          knownCheckpoint != null && knownCheckpoint.checkpoint().size() <= piece.lastIndex();
       isVouchedFor &= start.signer() != null;
       Optional<Verified> verified =
           verify(
@@ -143,14 +143,14 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
               .isPresent()) {
         problems.add(piece + " is not of the history that follows it");
       }
-      next = verified.map(Verified::start).orElseGet(() -> guessStart(piece.first()));
+      next = verified.map(Verified::start).orElseGet(() -> guessStart(piece.firstIndex()));
     }
   }
 
   /** Finds a file's predecessor by name, if its header is unusable. Reports missing events. */
   private ExportStart guessStart(long first) {
     Optional<Piece> before = archive.pieceBefore(first);
-    long last = before.map(Piece::last).orElse(0L);
+    long last = before.map(Piece::lastIndex).orElse(0L);
     if (last + 1 < first) {
       problems.add("no piece has the events " + (last + 1) + " to " + (first - 1));
     }
@@ -175,12 +175,12 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
       emptiedEvents += verified.emptiedEvents();
       gaps = gaps.plus(isTrusted ? verified.unsignedGaps() : verified.gaps());
       return Optional.of(verified);
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       problems.add(String.valueOf(e.getMessage()));
       return Optional.empty();
     } finally {
       conflictingIndexes.clear();
-      verifiedEvents += piece.last() - piece.first() + 1;
+      verifiedEvents += piece.lastIndex() - piece.firstIndex() + 1;
     }
   }
 

@@ -4,8 +4,8 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
-import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.VerificationException;
 import io.skep.external.files.AgeKeys;
 import io.skep.external.files.AgeStreams;
 import io.skep.external.files.AtomicFile;
@@ -34,14 +34,14 @@ public record ArchiveWriter(Path directory, Path recipients) {
    * directory. If the shared mount is missing on this manager, archiving thus fails instead of
    * scattering pieces across hosts.
    */
-  public void claim(String owner, boolean hasPieces) throws IOException {
+  public void claim(String swarmId, boolean hasWrittenPieces) throws IOException {
     if (!directory.isAbsolute() || !Files.isDirectory(directory)) {
       throw new IOException(
           directory
               + " is no directory on this manager (expected: the absolute path of one that all managers have mounted)");
     }
     var _ = publicKeys();
-    Path marker = directory.resolve(MARKER_PREFIX + owner);
+    Path marker = directory.resolve(MARKER_PREFIX + swarmId);
     if (Files.exists(marker)) {
       return;
     }
@@ -53,7 +53,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
                 + " is the archive of another swarm, or of the one that this was restored from (expected: a directory of its own)");
       }
     }
-    if (hasPieces) {
+    if (hasWrittenPieces) {
       throw new IOException(
           "%s is not the directory of the earlier pieces (expected: the same mount on all managers; to go on in a new directory, create the empty file %s)"
               .formatted(directory, marker));
@@ -95,7 +95,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
       }
       next.sync();
       KnownCheckpoint expected =
-          new KnownCheckpoint("this manager's tree", new Checkpoint("", piece.last(), root));
+          new KnownCheckpoint("this manager's tree", new Checkpoint("", piece.lastIndex(), root));
       var _ =
           Archive.read(
               next.temporary(),
@@ -103,7 +103,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
               piece,
               in -> ExportVerifier.verify(in, List.of(), expected, progress));
       next.commit();
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
     }
   }

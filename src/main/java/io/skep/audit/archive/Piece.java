@@ -2,8 +2,8 @@ package io.skep.audit.archive;
 
 import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier.Verified;
-import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.Hash;
+import io.skep.audit.proof.VerificationException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * @param time when its last event was written, rounded up to a second
  * @param root the first eight hex digits of the log's Merkle root at that event
  */
-public record Piece(long first, long last, Instant time, String root) {
+public record Piece(long firstIndex, long lastIndex, Instant time, String root) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final Pattern NAME =
@@ -47,8 +47,8 @@ public record Piece(long first, long last, Instant time, String root) {
                       parts.group(4)))
               .filter(
                   piece ->
-                      piece.first() > 0
-                          && piece.first() <= piece.last()
+                      piece.firstIndex() > 0
+                          && piece.firstIndex() <= piece.lastIndex()
                           && piece.name().equals(name))
           : Optional.empty();
     } catch (DateTimeParseException e) {
@@ -57,26 +57,30 @@ public record Piece(long first, long last, Instant time, String root) {
   }
 
   /** Throws unless the verified file has the range, time and root that this name states. */
-  public void requireMatches(Verified file) throws ForgedException {
+  public void requireMatches(Verified file) throws VerificationException {
     long after = file.start().archivedIndex();
     Checkpoint end = file.checkpoint();
-    if (after + 1 != first || end.size() != last) {
-      throw new ForgedException(
+    if (after + 1 != firstIndex || end.size() != lastIndex) {
+      throw new VerificationException(
           "%s has the events %d to %d".formatted(this, after + 1, end.size()));
     }
-    if (!of(first, last, Objects.requireNonNullElse(file.lastEventTime(), time), end.root())
+    if (!of(
+            firstIndex,
+            lastIndex,
+            Objects.requireNonNullElse(file.lastEventTime(), time),
+            end.root())
         .equals(this)) {
-      throw new ForgedException(this + " has the events of another history");
+      throw new VerificationException(this + " has the events of another history");
     }
   }
 
   public String name() {
     return String.format(
-        Locale.ROOT, "%012d-%012d-%s-%s.age", first, last, TIME.format(time), root);
+        Locale.ROOT, "%012d-%012d-%s-%s.age", firstIndex, lastIndex, TIME.format(time), root);
   }
 
   @Override
   public String toString() {
-    return "piece " + name() + " (events " + first + " to " + last + ")";
+    return "piece " + name() + " (events " + firstIndex + " to " + lastIndex + ")";
   }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.audit.difference.Difference.How;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,20 +37,20 @@ final class Comparison {
   }
 
   private final UnaryOperator<String> networkNames;
-  private final Masking masking;
+  private final SecretMasking masking;
   private final List<Difference> differences = new ArrayList<>();
 
   /** Differences in notation only, such as an empty list versus a missing one. */
   private final List<Difference> notationOnly = new ArrayList<>();
 
-  private Comparison(UnaryOperator<String> networkNames, Masking masking) {
+  private Comparison(UnaryOperator<String> networkNames, SecretMasking masking) {
     this.networkNames = networkNames;
     this.masking = masking;
   }
 
   /** Returns the differences, or, if there are no real ones, those in notation only. */
   static List<Difference> of(
-      JsonNode from, JsonNode to, UnaryOperator<String> networkNames, Masking masking) {
+      JsonNode from, JsonNode to, UnaryOperator<String> networkNames, SecretMasking masking) {
     Comparison comparison = new Comparison(networkNames, masking);
     comparison.compare(new Location("", ""), from, to);
     return List.copyOf(
@@ -76,7 +76,7 @@ final class Comparison {
   }
 
   private void compareObjects(Location location, JsonNode from, JsonNode to) {
-    if (Fields.isMap(location.field())) {
+    if (Fields.isUserKeyedMap(location.field())) {
       compareMaps(location, from, to);
       return;
     }
@@ -122,7 +122,7 @@ final class Comparison {
             value.isArray()
                 ? maskedParts(Fields.words(value))
                 : masking.maskedParts(Fields.credentialName(location.field()), value.asText(""));
-    return Values.difference(
+    return ValueChanges.difference(
         location.name(),
         "",
         isAbsent(from) ? null : Fields.formatValue(location.field(), from, masking),
@@ -152,7 +152,7 @@ final class Comparison {
       JsonNode current = to.path(key);
       if (!old.equals(current)) {
         differences.add(
-            Values.difference(
+            ValueChanges.difference(
                 location.name(),
                 key,
                 old.isMissingNode() ? null : displayValue(key, old),
@@ -185,10 +185,16 @@ final class Comparison {
     return byName;
   }
 
-  private void addReordered(Location location, String how) {
+  private void addReordered(Location location, String description) {
     differences.add(
         new Difference(
-            location.name(), "", How.REORDERED, null, null, false, location.name() + " " + how));
+            location.name(),
+            "",
+            How.REORDERED,
+            null,
+            null,
+            false,
+            location.name() + " " + description));
   }
 
   private void compareLists(Location location, JsonNode from, JsonNode to) {
@@ -252,7 +258,7 @@ final class Comparison {
       return;
     }
     differences.add(
-        Values.difference(
+        ValueChanges.difference(
             location.name(),
             "",
             masking.maskText(old.title()),
@@ -263,16 +269,16 @@ final class Comparison {
   }
 
   /** Describes an entry that only one list has: {@code mount /data added (type volume; ...)}. */
-  private Difference addedOrRemoved(Location location, Entry entry, How how) {
+  private Difference addedOrRemoved(Location location, Entry entry, How changeType) {
     Comparison inner = new Comparison(networkNames, masking);
     inner.compare(new Location("", location.field()), MISSING, entry.otherFieldsWithoutId());
     String title = masking.maskText(entry.title());
     String value = title + details(inner.differences, UnaryOperator.identity());
-    boolean isAdded = how == How.ADDED;
+    boolean isAdded = changeType == How.ADDED;
     return new Difference(
         location.name(),
         "",
-        how,
+        changeType,
         isAdded ? null : value,
         isAdded ? value : null,
         !title.equals(entry.title()) || inner.differences.stream().anyMatch(Difference::masked),

@@ -2,7 +2,7 @@ package io.skep.audit.difference;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.json.SpecJson;
 import io.skep.model.stack.StackSpec;
 import io.skep.state.SwarmView;
@@ -11,9 +11,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Compares specs entry by entry: variables and labels by name, mounts by target, and so on. */
-public record Differences(UnaryOperator<String> networkNameById, Masking masking) {
+public record Differences(UnaryOperator<String> networkNameById, SecretMasking masking) {
   /** Returns an instance that looks up network names in these swarm states, in order. */
-  public static Differences of(Masking masking, SwarmView... views) {
+  public static Differences of(SecretMasking masking, SwarmView... views) {
     return new Differences(
         id ->
             Stream.of(views)
@@ -34,7 +34,7 @@ public record Differences(UnaryOperator<String> networkNameById, Masking masking
 
   // The image label of a stack's service only repeats the change of the image.
   private static boolean repeatsImage(Difference label, List<Difference> all) {
-    return label.key().equals(StackSpec.IMAGE)
+    return label.key().equals(StackSpec.IMAGE_LABEL)
         && all.stream()
             .filter(each -> each.field().equals("image"))
             .anyMatch(image -> (image.to() + "@").startsWith(label.to() + "@"));

@@ -22,13 +22,15 @@ final class Excerpts {
     if (Math.max(one.length, other.length) <= MAX_LENGTH) {
       return of(from) + " -> " + of(to);
     }
-    int start = Math.max(0, Arrays.mismatch(one, other));
-    int end = 0;
-    while (start + end < Math.min(one.length, other.length)
-        && one[one.length - 1 - end] == other[other.length - 1 - end]) {
-      end++;
+    int commonPrefix = Math.max(0, Arrays.mismatch(one, other));
+    int commonSuffix = 0;
+    while (commonPrefix + commonSuffix < Math.min(one.length, other.length)
+        && one[one.length - 1 - commonSuffix] == other[other.length - 1 - commonSuffix]) {
+      commonSuffix++;
     }
-    return excerpt(one, start, end) + " -> " + excerpt(other, start, end);
+    return excerpt(one, commonPrefix, commonSuffix)
+        + " -> "
+        + excerpt(other, commonPrefix, commonSuffix);
   }
 
   /** Returns a single value, shortened in the middle if it is long. */

@@ -1,7 +1,7 @@
 package io.skep.audit.difference;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +57,9 @@ final class Fields {
         parent + "/" + field, DISPLAY_NAMES.getOrDefault(field, words(field)));
   }
 
-  /** Returns a name that makes {@link Masking} hide the CA key, the only credential; else "". */
+  /**
+   * Returns a name that makes {@link SecretMasking} hide the CA key, the only credential; else "".
+   */
   static String credentialName(String field) {
     return field.equals("SigningCAKey") ? "key" : "";
   }
@@ -68,7 +70,7 @@ final class Fields {
         .contains(name + " " + value);
   }
 
-  static boolean isMap(String field) {
+  static boolean isUserKeyedMap(String field) {
     return MAPS.contains(field);
   }
 
@@ -78,7 +80,7 @@ final class Fields {
   }
 
   /** Formats a scalar or a command line, with its unit and with credentials masked. */
-  static String formatValue(String field, JsonNode value, Masking masking) {
+  static String formatValue(String field, JsonNode value, SecretMasking masking) {
     if (value.isArray()) {
       return masking.maskCommandLine(words(value));
     }

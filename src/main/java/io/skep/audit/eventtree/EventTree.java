@@ -66,7 +66,7 @@ public final class EventTree implements AutoCloseable {
       if (events.getFirst().place() != EventPlace.LIVE) { // in the archived part of the log
         return;
       }
-      if (events.getFirst().persistenceId().equals(LogStart.PERSISTENCE_ID)) {
+      if (events.getFirst().persistenceId().equals(LogStart.PLACEHOLDER_ID)) {
         skipArchived(events.getFirst().index());
         return;
       }
@@ -94,8 +94,9 @@ public final class EventTree implements AutoCloseable {
   /** If the tree lacks events that are already archived, resumes from the hashes in the log. */
   private void skipArchived(long archived) {
     if (files.range().size() < archived) {
-      byte[] edge = Base64.getDecoder().decode(ArchiveRecord.read(log, archived).state().tree());
-      writeWithRetry(() -> files.restartAt(archived, edge));
+      byte[] rightEdge =
+          Base64.getDecoder().decode(ArchiveRecord.read(log, archived).state().tree());
+      writeWithRetry(() -> files.restartAt(archived, rightEdge));
     }
   }
 
@@ -112,7 +113,7 @@ public final class EventTree implements AutoCloseable {
   }
 
   private static Hash leaf(StoredEvent event) {
-    return LoggedRecord.of(event).leaf();
+    return CanonicalEvent.of(event).leafHash();
   }
 
   private void requireSame(long index, Hash leaf) {

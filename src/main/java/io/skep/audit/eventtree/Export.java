@@ -48,7 +48,7 @@ public final class Export {
   private final BitSet keptGaps = new BitSet();
 
   /** The events of the last, partial tile, whose line is written before all events. */
-  private List<LoggedRecord> lastTileEvents = List.of();
+  private List<CanonicalEvent> lastTileEvents = List.of();
 
   /** The index of the last written event; -1 before the header, and size + 1 at the end. */
   private long writtenIndex = -1;
@@ -100,17 +100,17 @@ public final class Export {
       writeLeadingTiles();
       return;
     }
-    ArchiveRecord record = ArchiveRecord.read(log, archivedIndex);
-    String key = record.archived().signer();
+    ArchiveRecord snapshot = ArchiveRecord.read(log, archivedIndex);
+    String key = snapshot.archived().signer();
     writeHeader(
         new ExportStart(
             files.rangeAt(archivedIndex),
-            record.archived().piece(), // the name of the last archive file
+            snapshot.archived().piece(), // the name of the last archive file
             key == null ? null : VerifierKey.parse(key)));
     pendingKept =
         Stream.concat(
                 log.retainedEvents().takeWhile(event -> event.index() <= archivedIndex),
-                recordEventsAfterRange(record))
+                snapshotEventsAfterEnd(snapshot))
             .iterator();
   }
 
@@ -120,15 +120,15 @@ public final class Export {
             signer.verifier(), ExportLines.checkpoint(signer, checkpoint, start), start));
   }
 
-  private Stream<StoredEvent> recordEventsAfterRange(ArchiveRecord record) {
-    return record.events().stream().filter(event -> event.index() > size);
+  private Stream<StoredEvent> snapshotEventsAfterEnd(ArchiveRecord snapshot) {
+    return snapshot.events().stream().filter(event -> event.index() > size);
   }
 
   private void writeKept(Iterator<StoredEvent> remaining) throws IOException {
     for (int count = 0; count < TilePath.WIDTH && remaining.hasNext(); count++) {
-      LoggedRecord event = LoggedRecord.of(remaining.next());
+      CanonicalEvent event = CanonicalEvent.of(remaining.next());
       keptGaps.set(Math.toIntExact(keptTree.size()), event.payload() == null);
-      keptTree.append(event.leaf());
+      keptTree.append(event.leafHash());
       out.write(ExportLines.kept(event.event().toBytes(), event.payload()));
     }
     if (!remaining.hasNext()) {
@@ -145,14 +145,14 @@ public final class Export {
 
   private void writeLeadingTiles() throws IOException {
     long fullTiles = size / TilePath.WIDTH;
-    for (long block = archivedIndex / TilePath.WIDTH; block < fullTiles; ) {
-      TilePath tile = TilePath.containing(block, fullTiles);
+    for (long tileNumber = archivedIndex / TilePath.WIDTH; tileNumber < fullTiles; ) {
+      TilePath tile = TilePath.containing(tileNumber, fullTiles);
       byte[] hashes = files.tile(1, tile);
-      int skipped = (int) (block % TilePath.WIDTH);
+      int skipped = (int) (tileNumber % TilePath.WIDTH);
       out.write(
           ExportLines.tile(
               1, tile, Arrays.copyOfRange(hashes, skipped * Hash.BYTES, hashes.length), ""));
-      block += tile.width() - skipped;
+      tileNumber += tile.width() - skipped;
     }
     int partialWidth = (int) (size % TilePath.WIDTH);
     if (partialWidth > 0) {
@@ -162,23 +162,23 @@ public final class Export {
   }
 
   private void writeEvents() throws IOException {
-    List<LoggedRecord> events =
+    List<CanonicalEvent> events =
         size - writtenIndex < TilePath.WIDTH
             ? lastTileEvents
             : writeTile(writtenIndex / TilePath.WIDTH, TilePath.WIDTH);
-    for (LoggedRecord event : events) {
+    for (CanonicalEvent event : events) {
       out.write(ExportLines.event(event.event().toBytes(), event.payload()));
     }
     writtenIndex += events.size();
   }
 
   /** Writes the line of a tile of leaf hashes (level 0), and returns its events. */
-  private List<LoggedRecord> writeTile(long block, int width) throws IOException {
-    List<LoggedRecord> events = new ArrayList<>();
-    new LogPages(log).read(block * TilePath.WIDTH + 1, width, events::add);
+  private List<CanonicalEvent> writeTile(long tileNumber, int width) throws IOException {
+    List<CanonicalEvent> events = new ArrayList<>();
+    new LogPages(log).read(tileNumber * TilePath.WIDTH + 1, width, events::add);
     BitSet emptied = new BitSet();
     IntStream.range(0, width).filter(at -> events.get(at).payload() == null).forEach(emptied::set);
-    TilePath tile = new TilePath(block, width);
+    TilePath tile = new TilePath(tileNumber, width);
     String gaps = ExportLines.gaps(signer, checkpoint.root(), tile.toString(), emptied);
     out.write(ExportLines.tile(0, tile, files.tile(0, tile), gaps));
     return events;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /** Reads a range of events from the log, page by page, and fails if any of them is missing. */
 record LogPages(EventLog log) {
   /** Throws {@link TreeUnavailableException} if an event is missing or has been archived. */
-  void read(long first, int count, Consumer<LoggedRecord> reader) {
+  void read(long first, int count, Consumer<CanonicalEvent> reader) {
     long next = first;
     while (next < first + count) {
       List<StoredEvent> page = log.read(next - 1, (int) (first + count - next));
@@ -18,7 +18,7 @@ record LogPages(EventLog log) {
       if (page.isEmpty() || page.getFirst().index() != next) {
         throw new TreeUnavailableException("event " + next + " is not in the log any more");
       }
-      page.forEach(event -> reader.accept(LoggedRecord.of(event)));
+      page.forEach(event -> reader.accept(CanonicalEvent.of(event)));
       next += page.size();
     }
   }

@@ -35,8 +35,8 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
   /** The snapshot bytes per event, limited so that the event fits into a Raft entry. */
   private static final int PART_BYTES = 192 << 10;
 
-  public static String persistenceId(long index) {
-    return EntityKind.HISTORY.persistenceId(Long.toString(index));
+  public static String persistenceId(long lastArchived) {
+    return EntityKind.HISTORY.persistenceId(Long.toString(lastArchived));
   }
 
   /** Reads the record for the events up to an index. Throws like {@link #findIn}. */

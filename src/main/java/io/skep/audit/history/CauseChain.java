@@ -58,7 +58,7 @@ public final class CauseChain {
       return new ObjectNames(eventHistory, view)
           .find(kinds(kind), name)
           .map(object -> chain(view, object))
-          .orElseGet(() -> ofUnnamed(view, kind, name));
+          .orElseGet(() -> ofNonObject(view, kind, name));
     } catch (AmbiguousNameException ambiguous) {
       return List.of();
     }
@@ -106,7 +106,7 @@ public final class CauseChain {
     EntityEvents events = eventHistory.eventsOf(volume.persistenceId());
     List<LoggedEvent> steps =
         events
-            .backFrom(events.lastSequenceNr(), 1, event -> Optional.of(LoggedEvents.of(event)))
+            .backwardsFrom(events.lastSequenceNr(), 1, event -> Optional.of(LoggedEvents.of(event)))
             .filter(event -> event.index() <= volume.lastIndex())
             .limit(MAX_VOLUME_EVENTS)
             .toList();
@@ -138,7 +138,7 @@ public final class CauseChain {
   }
 
   /** Returns the chain for the swarm, a refused command or an event; empty if not found. */
-  public List<LoggedEvent> ofUnnamed(SwarmView view, String kind, String name) {
+  public List<LoggedEvent> ofNonObject(SwarmView view, String kind, String name) {
     return findUnnamedEvent(view, kind, name)
         .map(event -> chainFrom(view, event, false))
         .orElse(List.of());
@@ -169,12 +169,12 @@ public final class CauseChain {
                     .flatMap(slot -> Stream.ofNullable(slot.move()))
                     .flatMap(move -> eventHistory.get(move.index()).stream()),
                 last.kind() == EntityKind.TASK
-                    ? eventHistory.of(last.persistenceId())
+                    ? eventHistory.streamEventsOf(last.persistenceId())
                     : Stream.empty())
-            .filter(CauseChain::leavesDataBehind)
+            .filter(CauseChain::assignsAwayFromData)
             .toList();
     // If the oldest relocation precedes the chain, adds its causes so that a command comes last.
-    List<LoggedEvent> oldestMoveCauses =
+    List<LoggedEvent> oldestCauses =
         relocations.stream()
             .min(Comparator.comparingLong(LoggedEvent::index))
             .filter(move -> move.index() < chain.getLast().index())
@@ -182,12 +182,12 @@ public final class CauseChain {
             .orElse(List.of());
     return Stream.concat(
             Stream.of(last),
-            merged(Stream.of(chain, relocations, oldestMoveCauses)).stream()
+            merged(Stream.of(chain, relocations, oldestCauses)).stream()
                 .filter(each -> each.index() != last.index()))
         .toList();
   }
 
-  static boolean leavesDataBehind(LoggedEvent event) {
+  static boolean assignsAwayFromData(LoggedEvent event) {
     return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
         && assigned.leftBehind() != null;
   }
@@ -259,8 +259,8 @@ public final class CauseChain {
 
   private Optional<LoggedEvent> findUnnamedEvent(SwarmView view, String kind, String name) {
     return switch (kind) {
-      case "swarm" -> eventHistory.last(EntityKind.SWARM.persistenceId("swarm"));
-      case "refusal" -> eventHistory.last(EntityKind.REFUSAL.persistenceId(name));
+      case "swarm" -> eventHistory.lastEventOf(EntityKind.SWARM.persistenceId("swarm"));
+      case "refusal" -> eventHistory.lastEventOf(EntityKind.REFUSAL.persistenceId(name));
       case "event" ->
           Optional.of(name.replaceFirst("^event[: ]", ""))
               .filter(text -> text.matches("[1-9][0-9]{0,17}"))

@@ -153,7 +153,7 @@ final class CauseOfEvent {
   }
 
   Optional<LoggedEvent> firstEventOfEntity(LoggedEvent event) {
-    return eventHistory.of(event.persistenceId()).findFirst();
+    return eventHistory.streamEventsOf(event.persistenceId()).findFirst();
   }
 
   /**
@@ -176,7 +176,7 @@ final class CauseOfEvent {
   private Optional<LoggedEvent> lastBefore(
       LoggedEvent event, String persistenceId, Predicate<LoggedEvent> filter) {
     return eventHistory
-        .of(persistenceId)
+        .streamEventsOf(persistenceId)
         .filter(each -> each.index() < event.index() && filter.test(each))
         .reduce((earlier, later) -> later);
   }
@@ -193,7 +193,7 @@ final class CauseOfEvent {
   /** Returns the status change of the task's node, if it came shortly before the task's event. */
   private Optional<LoggedEvent> nodeReconnect(LoggedEvent event) {
     return eventHistory
-        .of(event.persistenceId())
+        .streamEventsOf(event.persistenceId())
         .map(each -> each.recorded().event())
         .flatMap(each -> nodeOf(each).stream())
         .reduce((earlier, later) -> later)
@@ -216,7 +216,7 @@ final class CauseOfEvent {
   private Optional<LoggedEvent> newLeader(LoggedEvent down) {
     List<LoggedEvent> terms =
         eventHistory
-            .of(TermOpened.PERSISTENCE_ID)
+            .streamEventsOf(TermOpened.PERSISTENCE_ID)
             .filter(term -> term.index() < down.index())
             .toList();
     return terms.size() > 1
@@ -244,7 +244,7 @@ final class CauseOfEvent {
     String lastAvailability = null;
     String role = null;
     LoggedEvent roleChange = null;
-    for (var events = eventHistory.of(persistenceId).iterator(); events.hasNext(); ) {
+    for (var events = eventHistory.streamEventsOf(persistenceId).iterator(); events.hasNext(); ) {
       LoggedEvent event = events.next();
       if (event.recorded().event() instanceof NodeJoined joined) {
         role = joined.spec().role();

@@ -8,13 +8,13 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.TaskState;
+import io.skep.state.BlockedNodes;
 import io.skep.state.LoggedEvent;
-import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -48,7 +48,10 @@ public record CauseReport(String subject, String state, String reason, List<Line
    * returns the view before the event with a given index.
    */
   public static CauseReport of(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> viewBefore, Masking masking) {
+      SwarmView now,
+      List<LoggedEvent> chain,
+      LongFunction<SwarmView> viewBefore,
+      SecretMasking masking) {
     LoggedEvent last = chain.getFirst();
     if (last.recorded().event() instanceof EmptiedEvent) {
       return new CauseReport(
@@ -118,12 +121,12 @@ public record CauseReport(String subject, String state, String reason, List<Line
 
   /** Describes the health problem of the task's node that keeps it from starting or stopping. */
   private static Optional<String> nodeConditionReason(SwarmView view, Task task) {
-    boolean usesNetworks = SickNodes.usesNetworks(task.spec(), task.endpoint());
+    boolean usesNetworks = BlockedNodes.usesNetworks(task.spec(), task.endpoint());
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> !task.state().isTerminal())
         .filter(_ -> !task.isRunning())
         .flatMap(view::node)
-        .flatMap(node -> SickNodes.preventingStart(node.value(), usesNetworks).findFirst())
+        .flatMap(node -> BlockedNodes.preventingStart(node.value(), usesNetworks).findFirst())
         .map(condition -> condition.summary() + " on its node: " + condition.message());
   }
 
@@ -137,7 +140,10 @@ public record CauseReport(String subject, String state, String reason, List<Line
 
   /** Like {@link #of}, but for a service: the report also says how many of its tasks run. */
   public static CauseReport ofService(
-      SwarmView now, List<LoggedEvent> chain, LongFunction<SwarmView> viewBefore, Masking masking) {
+      SwarmView now,
+      List<LoggedEvent> chain,
+      LongFunction<SwarmView> viewBefore,
+      SecretMasking masking) {
     CauseReport report = of(now, chain, viewBefore, masking);
     LoggedEvent last = chain.getFirst();
     Optional<ServiceId> service =
@@ -195,7 +201,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
       List<LoggedEvent> chain,
       String reason,
       LongFunction<SwarmView> viewBefore,
-      Masking masking) {
+      SecretMasking masking) {
     Set<Long> serviceChangeCauses = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replacements = 0;
@@ -216,7 +222,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
                     who + describeReplacement(viewBefore.apply(event.index()), created, reason)));
           }
         }
-        case TaskEvent.TaskCreated created when OneOff.isOneOff(created.serviceId()) -> {
+        case TaskEvent.TaskCreated created when OneOffNames.isOneOff(created.serviceId()) -> {
           String who =
               new DisplayNames(viewBefore.apply(event.index()))
                   .principal(event.recorded().meta().principal());
@@ -226,7 +232,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
         }
         case TaskEvent routine
             when !serviceChangeCauses.contains(event.index())
-                && !CauseChain.leavesDataBehind(event) -> {}
+                && !CauseChain.assignsAwayFromData(event) -> {}
         default -> {
           if (replacements > 1) {
             lines.add(

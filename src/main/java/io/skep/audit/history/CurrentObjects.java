@@ -50,7 +50,7 @@ record CurrentObjects(SwarmView view) {
         .toList();
   }
 
-  List<NamedObject> withContainer(String idPrefix) {
+  List<NamedObject> tasksWithContainer(String idPrefix) {
     return tasks((id, task) -> hasContainer(task.status().containerStatus(), idPrefix)).toList();
   }
 
@@ -80,7 +80,7 @@ record CurrentObjects(SwarmView view) {
                 of(
                     EntityKind.TASK,
                     task.getKey().value(),
-                    names.slot(task.getValue().value()),
+                    names.slotName(task.getValue().value()),
                     task.getValue()));
   }
 

@@ -83,7 +83,8 @@ public final class DeploymentSummary {
   private static String startDetail(DeploymentStarted started) {
     return Stream.of(
             notes(started.spec()).stream(),
-            started.changes().volumes().stream().map(each -> "create " + each.object().stepName()),
+            started.changes().volumes().stream()
+                .map(each -> "create " + each.object().kindAndName()),
             started.changes().stops().stream().map(each -> "stop " + each.stepName()),
             started.changes().services().stream()
                 .filter(ServiceStep::changesService)

@@ -75,10 +75,10 @@ public record DisplayNames(SwarmView view) {
 
   /** Returns a name such as {@code web.1 (jf7pk0q)}; for a global service, node replaces slot. */
   public String task(TaskId id, Task task) {
-    return slot(task) + " (" + shortId(id.value()) + ")";
+    return slotName(task) + " (" + shortId(id.value()) + ")";
   }
 
-  String slot(Task task) {
+  String slotName(Task task) {
     NodeId node = task.nodeId();
     String suffix = task.slot() > 0 || node == null ? Long.toString(task.slot()) : node(node);
     return task.serviceName() + "." + suffix;

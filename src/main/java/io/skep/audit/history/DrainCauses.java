@@ -16,7 +16,7 @@ final class DrainCauses {
   /** Returns the update that started a drain, given a later update of the still drained node. */
   static LoggedEvent drainStart(EventHistory history, LoggedEvent update) {
     return history
-        .of(update.persistenceId())
+        .streamEventsOf(update.persistenceId())
         .filter(
             each ->
                 each.index() <= update.index() && each.recorded().event() instanceof NodeUpdated)

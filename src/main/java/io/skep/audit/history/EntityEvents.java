@@ -74,7 +74,7 @@ public interface EntityEvents {
    * Streams the events backwards, down to {@code lowest}, optimized for callers that stop early.
    * Buffers only what {@code extract} returns, because whole events may be too large.
    */
-  default <T> Stream<T> backFrom(
+  default <T> Stream<T> backwardsFrom(
       long sequenceNr, long lowest, Function<StoredEvent, Optional<T>> extract) {
     long contiguousFrom = Math.max(lowest, contiguousFrom());
     Range beforeGap = new Range(lowest, Math.min(sequenceNr, contiguousFrom - 1));

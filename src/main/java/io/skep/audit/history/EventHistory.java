@@ -40,7 +40,7 @@ public final class EventHistory implements StoredEvents {
     return log.get(index).map(LoggedEvents::of);
   }
 
-  public List<LoggedEvent> after(long index, int limit) {
+  public List<LoggedEvent> eventsAfter(long index, int limit) {
     abortCheck.run();
     return reader.read(log.read(index, limit));
   }
@@ -61,7 +61,7 @@ public final class EventHistory implements StoredEvents {
       page.stream()
           .filter(
               event ->
-                  event.index() <= last && !event.persistenceId().equals(LogStart.PERSISTENCE_ID))
+                  event.index() <= last && !event.persistenceId().equals(LogStart.PLACEHOLDER_ID))
           .filter(selected)
           .map(LoggedEvents::of)
           .forEachOrdered(consumer);
@@ -71,7 +71,8 @@ public final class EventHistory implements StoredEvents {
 
   /** Returns the swarm's state before the event with this index, from the nearest snapshot. */
   public SwarmView viewBefore(LiveView live, long index) {
-    return live.at(index - 1, after -> after(after, Math.clamp(index - 1 - after, 1, PAGE_SIZE)));
+    return live.at(
+        index - 1, after -> eventsAfter(after, Math.clamp(index - 1 - after, 1, PAGE_SIZE)));
   }
 
   @Override
@@ -105,14 +106,14 @@ public final class EventHistory implements StoredEvents {
     }.checkedBy(abortCheck);
   }
 
-  Optional<LoggedEvent> last(String persistenceId) {
+  Optional<LoggedEvent> lastEventOf(String persistenceId) {
     EntityEvents events = eventsOf(persistenceId);
     long last = events.lastSequenceNr();
     return events.between(last, last).findFirst().map(LoggedEvents::of);
   }
 
   /** Returns all events of an entity, oldest first. Reads lazily, as they may not fit the heap. */
-  public Stream<LoggedEvent> of(String persistenceId) {
+  public Stream<LoggedEvent> streamEventsOf(String persistenceId) {
     return log.streamEntity(persistenceId)
         .map(
             event -> {

@@ -82,7 +82,7 @@ public final class EventJson {
     json.put("id", event.id());
     json.put("event", body.getClass().getSimpleName());
     json.put("cause", event.recorded().meta().cause().toString());
-    json.set("data", tree(body));
+    json.set("data", toTree(body));
     return json;
   }
 
@@ -91,7 +91,7 @@ public final class EventJson {
     return MAPPER.copy();
   }
 
-  public static JsonNode tree(Object value) {
+  public static JsonNode toTree(Object value) {
     return MAPPER.valueToTree(value);
   }
 

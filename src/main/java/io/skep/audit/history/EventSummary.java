@@ -40,13 +40,13 @@ import io.skep.model.EventPlace;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.SecretId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.model.display.Masking;
 import io.skep.model.display.PlainText;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.TaskStatus;
 import io.skep.model.spec.UpdateStatus;
@@ -87,10 +87,10 @@ public record EventSummary(
 
   /** Summarizes an event, given the swarm's state before it. Masks credentials. */
   public static EventSummary of(SwarmView before, LoggedEvent logged) {
-    return of(before, logged, Masking.ON);
+    return of(before, logged, SecretMasking.ON);
   }
 
-  public static EventSummary of(SwarmView before, LoggedEvent logged, Masking masking) {
+  public static EventSummary of(SwarmView before, LoggedEvent logged, SecretMasking masking) {
     EventSummary summary = of(before, logged, Differences.of(masking, before));
     String detail =
         summary.differences.isEmpty() ? masking.maskText(summary.detail) : summary.detail;
@@ -108,7 +108,7 @@ public record EventSummary(
     return switch (logged.recorded().event()) {
       case NodeEvent _, ServiceEvent _, ClusterEvent _, VolumeEvent _, SecretEvent _, ConfigEvent _
           when lacksEarlierEvents ->
-          DetachedSummary.of(actor, after, logged);
+          StandaloneSummary.of(actor, after, logged);
       case NodeEvent event -> node(actor, before, after, new NodeId(logged.id()), event, differ);
       case ServiceEvent event ->
           service(actor, before, after, new ServiceId(logged.id()), event, differ)
@@ -350,7 +350,7 @@ public record EventSummary(
     String revision = " (revision " + current.revision() + ")";
     if (old == null) {
       return new EventSummary(
-          actor, subject, "created", SpecDiff.image(EventJson.tree(current.spec())) + revision);
+          actor, subject, "created", SpecDiff.image(EventJson.toTree(current.spec())) + revision);
     }
     List<Difference> changed = differ.between(old.spec(), current.spec());
     return switch (event) {
@@ -422,7 +422,7 @@ public record EventSummary(
                   current.state().toString())
               .withReason(
                   OneOffTasks.exitCode(current)
-                      .filter(_ -> OneOff.isOneOff(current.serviceId()))
+                      .filter(_ -> OneOffNames.isOneOff(current.serviceId()))
                       .map(code -> "exit code " + code)
                       .orElse(failureReason(changed.status())));
       case TaskEvent.TaskDesired desired ->

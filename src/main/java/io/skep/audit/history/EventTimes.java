@@ -15,9 +15,10 @@ public final class EventTimes {
    *
    * @param history returns one or more events after an index; none at the end of the log
    */
-  public static long lastIndexAt(LongFunction<List<LoggedEvent>> history, long last, Instant time) {
+  public static long lastIndexAt(
+      LongFunction<List<LoggedEvent>> history, long lastIndex, Instant time) {
     long low = 0;
-    long high = last + 1;
+    long high = lastIndex + 1;
     while (high - low > 1) {
       long middle = low + (high - low) / 2;
       List<LoggedEvent> next = history.apply(middle - 1);

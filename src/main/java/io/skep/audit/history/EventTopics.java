@@ -13,7 +13,7 @@ import io.skep.entity.request.RequestServed;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.state.LoggedEvent;
 import java.time.Instant;
 import java.util.HashMap;
@@ -90,7 +90,9 @@ final class EventTopics {
         .map(
             first ->
                 first.event() instanceof DeploymentStarted started
-                    ? new DeploymentDecider(event.id()).apply(null, started, first.meta()).topic()
+                    ? new DeploymentDecider(event.id())
+                        .apply(null, started, first.meta())
+                        .accessScope()
                     : Topic.RESTRICTED)
         .orElse(Topic.RESTRICTED);
   }
@@ -146,7 +148,7 @@ final class EventTopics {
                             .between(1, 1)
                             .findFirst()
                             .flatMap(first -> creation(LoggedEvents.of(first))))
-                .map(created -> OneOff.owner(created.serviceId()).value())
+                .map(created -> OneOffNames.originService(created.serviceId()).value())
                 .orElse(""));
   }
 

@@ -21,36 +21,36 @@ import java.util.function.Function;
  * its own instance.
  */
 public final class EventVisibility {
-  private final HistoryVisibility sight;
+  private final HistoryVisibility permissions;
   private final boolean isUnrestricted;
   private final Function<String, EntityEvents> entities;
   private final EventTopics topics; // an event's kind, labels and owner, for access checks
 
   /** {@code entities} returns an entity's events by its persistence id. */
-  public EventVisibility(HistoryVisibility sight, Function<String, EntityEvents> entities) {
-    this.sight = sight;
-    this.isUnrestricted = sight.isUnrestricted();
+  public EventVisibility(HistoryVisibility permissions, Function<String, EntityEvents> entities) {
+    this.permissions = permissions;
+    this.isUnrestricted = permissions.isUnrestricted();
     this.entities = entities;
     this.topics = new EventTopics(entities);
   }
 
-  public HistoryVisibility sight() {
-    return sight;
+  public HistoryVisibility permissions() {
+    return permissions;
   }
 
   /** Whether the client may see the event, once it is {@linkplain #redact redacted}. */
   public synchronized boolean canSee(LoggedEvent event) {
-    return isUnrestricted || sight.canSee(topics.of(event));
+    return isUnrestricted || permissions.canSee(topics.of(event));
   }
 
   /** Whether the client may see the event, and also its object as it was before the event. */
   public synchronized boolean canSeeBeforeAndAfter(LoggedEvent event) {
-    return isUnrestricted || (canSee(event) && sight.canSee(topics.before(event)));
+    return isUnrestricted || (canSee(event) && permissions.canSee(topics.before(event)));
   }
 
   /** Whether the client may see what happened to a service's containers at the given time. */
   public synchronized boolean canSeeService(String id, Instant time) {
-    return isUnrestricted || sight.canSee(topics.ofService(id, time));
+    return isUnrestricted || permissions.canSee(topics.ofService(id, time));
   }
 
   public boolean canSeeAnyEventOf(String persistenceId) {
@@ -69,7 +69,7 @@ public final class EventVisibility {
   public LoggedEvent redact(LoggedEvent event) {
     if (!(event.recorded().event() instanceof ServiceRolledBack rollback)
         || rollback.previousSpec() == null
-        || sight.canSeeObject(Kind.SERVICE, rollback.previousSpec().labels())) {
+        || permissions.canSeeObject(Kind.SERVICE, rollback.previousSpec().labels())) {
       return event;
     }
     ServiceRolledBack redacted =
@@ -86,7 +86,7 @@ public final class EventVisibility {
 
   /** Returns the swarm state with only what the client may read. Do not apply events to it. */
   public SwarmView readableView(SwarmView all) {
-    return ReadableViews.of(all, sight);
+    return ReadableViews.of(all, permissions);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class EventVisibility {
    * made a service visible to the client, the old spec is hidden, so that the description lists
    * only the new labels.
    */
-  public SwarmView baselineFor(SwarmView before, LoggedEvent event) {
+  public SwarmView visibleStateBefore(SwarmView before, LoggedEvent event) {
     if (isUnrestricted || event.kind() != EntityKind.SERVICE || canSeeBeforeAndAfter(event)) {
       return before;
     }

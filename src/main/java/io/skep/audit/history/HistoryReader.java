@@ -28,7 +28,7 @@ public final class HistoryReader {
   /** Batches of this size are deserialized in parallel, as that dominates reading a long log. */
   private static final int PARALLEL_THRESHOLD = 100;
 
-  private final Function<String, List<StoredEvent>> entities;
+  private final Function<String, List<StoredEvent>> eventsOfEntity;
   private volatile @Nullable HistoryRemoved latestHorizon;
 
   public HistoryReader(EventLog log) {
@@ -36,8 +36,8 @@ public final class HistoryReader {
   }
 
   /** Reads without a log. The function returns a retention entity's events, oldest first. */
-  public HistoryReader(Function<String, List<StoredEvent>> entities) {
-    this.entities = entities;
+  public HistoryReader(Function<String, List<StoredEvent>> eventsOfEntity) {
+    this.eventsOfEntity = eventsOfEntity;
   }
 
   /**
@@ -54,7 +54,7 @@ public final class HistoryReader {
       if (event.payload() instanceof LogStart start) {
         converted.add(
             ArchiveRecord.findIn(
-                    entities.apply(ArchiveRecord.persistenceId(start.index())), start.index())
+                    eventsOfEntity.apply(ArchiveRecord.persistenceId(start.index())), start.index())
                 .placeholder());
         continue;
       }
@@ -88,7 +88,7 @@ public final class HistoryReader {
   }
 
   private HistoryRemoved horizonCovering(StoredEvent emptied) {
-    List<StoredEvent> records = entities.apply(RETENTION_ENTITY);
+    List<StoredEvent> records = eventsOfEntity.apply(RETENTION_ENTITY);
     if (!records.isEmpty()
         && LoggedEvents.of(records.getLast()).recorded().event() instanceof HistoryRemoved last
         && last.index() >= emptied.index()) {

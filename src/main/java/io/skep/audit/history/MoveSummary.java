@@ -18,9 +18,10 @@ import java.util.stream.Collectors;
 final class MoveSummary {
   private MoveSummary() {}
 
-  static EventSummary of(String actor, SwarmView after, String id, MoveEvent event) {
+  static EventSummary of(String actor, SwarmView viewAfterEvent, String id, MoveEvent event) {
     String subject = "move " + DisplayNames.shortId(id);
-    Move move = after.shared().moves().get(new MoveId(id)).map(Versioned::value).orElse(null);
+    Move move =
+        viewAfterEvent.shared().moves().get(new MoveId(id)).map(Versioned::value).orElse(null);
     if (move == null) {
       return new EventSummary(actor, subject, "", "has changed");
     }
@@ -46,16 +47,16 @@ final class MoveSummary {
                   .formatted(volumes, from);
           case MoveEvent.DataMoved it ->
               "has moved %s: the copy on %s counts from now on".formatted(volumes, to)
-                  + (it.replaced().isEmpty() ? "" : "; what it had is " + names(it.replaced()));
+                  + (it.replaced().isEmpty() ? "" : "; what it had is " + newNames(it.replaced()));
           case MoveEvent.OldCopyKept it ->
               it.names().isEmpty()
                   ? "has left nothing of %s on %s".formatted(volumes, from)
-                  : "keeps the old copy on %s as %s".formatted(from, names(it.names()));
+                  : "keeps the old copy on %s as %s".formatted(from, newNames(it.names()));
           case MoveEvent.DrainBegun _ -> "is done, and " + from + " drains";
           case MoveEvent.CopyDiscarded it ->
               it.kept().isEmpty()
                   ? "has deleted its copy of %s on %s".formatted(volumes, to)
-                  : "keeps its copy on %s as %s".formatted(to, names(it.kept()));
+                  : "keeps its copy on %s as %s".formatted(to, newNames(it.kept()));
           case MoveEvent.MoveForgotten _ -> "has ended, as the swarm was restored";
           case MoveEvent.MoveAbandoned it ->
               "is aborted: "
@@ -83,7 +84,7 @@ final class MoveSummary {
         + String.join(", ", part.volumes());
   }
 
-  private static String names(Map<String, String> byRealName) {
-    return String.join(", ", byRealName.values());
+  private static String newNames(Map<String, String> newNameByVolume) {
+    return String.join(", ", newNameByVolume.values());
   }
 }

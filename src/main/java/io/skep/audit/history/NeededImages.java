@@ -52,7 +52,7 @@ public final class NeededImages {
               Service service = entry.value();
               images.add(service.spec().image());
               images.addAll(recentImages(view, new CacheKey(id, keep), service.revision()));
-              if (service.previousSpec() != null && !service.hasSettled()) {
+              if (service.previousSpec() != null && !service.hasNoOpenUpdate()) {
                 images.add(service.previousSpec().image());
               }
             });
@@ -95,7 +95,7 @@ public final class NeededImages {
     while (revisions.isPresent() && found.size() < key.keep() && before > cached.revision() + 1) {
       // true: a series of scheduled runs or of scalings counts as one entry
       RevisionPage page = revisions.get().page(before, PAGE_SIZE, true);
-      page.lines().map(line -> line.revision().spec().image()).toList().reversed().forEach(add);
+      page.entries().map(entry -> entry.revision().spec().image()).toList().reversed().forEach(add);
       before = page.next().orElse(0);
     }
     cached.images().forEach(add);

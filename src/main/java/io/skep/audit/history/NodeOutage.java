@@ -18,7 +18,7 @@ public final class NodeOutage {
    */
   public static Optional<Instant> downSince(EntityEvents events, long index) {
     return events
-        .backFrom(
+        .backwardsFrom(
             events.lastSequenceNr(),
             Math.max(1, events.lastSequenceNr() - MAX_EVENTS_READ),
             stored -> Optional.of(stored).filter(it -> it.index() <= index).map(LoggedEvents::of))

@@ -15,7 +15,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskStatusChanged;
 import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.state.LoggedEvent;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +82,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
     return event.recorded().event() instanceof DeploymentEvent.StepFinished step
         ? step.object().startsWith(ContainerStep.STEP_NAME_PREFIX)
             && eventHistory
-                .of(event.persistenceId())
+                .streamEventsOf(event.persistenceId())
                 .findFirst()
                 .filter(first -> changesContainer(first, step.object()::equals))
                 .isPresent()
@@ -106,10 +106,10 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   }
 
   private boolean computeMatch(String persistenceId) {
-    Optional<LoggedEvent> first = eventHistory.of(persistenceId).findFirst();
+    Optional<LoggedEvent> first = eventHistory.streamEventsOf(persistenceId).findFirst();
     return first.filter(this::matchesFirstEvent).isPresent()
         || (first.filter(this::mayBeNamedLater).isPresent()
-            && eventHistory.of(persistenceId).anyMatch(this::assignsName));
+            && eventHistory.streamEventsOf(persistenceId).anyMatch(this::assignsName));
   }
 
   /** Given an object's first event, whether a later event could give it the name. */
@@ -131,7 +131,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
           case TaskAssigned assigned ->
               !taskName.service().isEmpty()
                   && eventHistory
-                      .of(event.persistenceId())
+                      .streamEventsOf(event.persistenceId())
                       .findFirst()
                       .filter(first -> matchesTask(first, assigned.nodeId()))
                       .isPresent();
@@ -171,8 +171,8 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
                   && event instanceof DataEvent.OfVolume it
                   && it.target().volume().equals(nameOrId));
       case TaskCreated created when servicesOnly -> // includes the tasks of skep run
-          OneOff.ownerName(created.serviceName()).equals(nameOrId)
-              || matchesId(OneOff.owner(created.serviceId()).value());
+          OneOffNames.originName(created.serviceName()).equals(nameOrId)
+              || matchesId(OneOffNames.originService(created.serviceId()).value());
       case Object any when servicesOnly && first.kind() != EntityKind.SERVICE -> false;
       case Object any when !kinds.contains(first.kind()) -> false;
       case TaskCreated created -> matchesId(first.id()) || matchesTask(first, created.nodeId());

@@ -87,7 +87,7 @@ public final class ObjectNames {
                 .or(
                     () ->
                         hasTasks
-                            ? uniqueMatch(name, current.withContainer(name))
+                            ? uniqueMatch(name, current.tasksWithContainer(name))
                             : Optional.empty());
     return firstMatch(kinds, name, kind -> current.withId(kind, name::equals))
         .or(() -> firstMatch(kinds, name, kind -> current.named(kind, name)))
@@ -125,7 +125,7 @@ public final class ObjectNames {
       return List.of();
     }
     if (object.kind() == EntityKind.NODE) {
-      return past.nodesWithHostname(object.name(), removedNodes().limit(MAX_REMOVED_NODES))
+      return past.nodesEverNamed(object.name(), removedNodes().limit(MAX_REMOVED_NODES))
           .filter(node -> node.createdIndex() < object.createdIndex())
           .limit(MAX_NAMESAKES)
           .toList();
@@ -147,9 +147,9 @@ public final class ObjectNames {
   }
 
   private Optional<NamedObject> nodeByPastHostname(String name) {
-    return past.nodesWithHostname(name, view.nodes().keySet().stream())
+    return past.nodesEverNamed(name, view.nodes().keySet().stream())
         .max(Comparator.comparingLong(NamedObject::createdIndex))
-        .or(() -> past.nodesWithHostname(name, removedNodes()).findFirst());
+        .or(() -> past.nodesEverNamed(name, removedNodes()).findFirst());
   }
 
   private Stream<NodeId> removedNodes() {

@@ -115,7 +115,7 @@ final class PastLabels {
     long contiguousFrom =
         EntityKind.of(persistenceId) == EntityKind.SERVICE ? events.contiguousFrom() : 1;
     return events
-        .backFrom(from, Math.max(lowest, contiguousFrom), PastLabels::labels)
+        .backwardsFrom(from, Math.max(lowest, contiguousFrom), PastLabels::labels)
         .findFirst()
         .or(
             () ->

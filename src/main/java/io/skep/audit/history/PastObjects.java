@@ -63,7 +63,8 @@ final class PastObjects {
             first -> {
               long last =
                   events
-                      .backFrom(events.lastSequenceNr(), 1, event -> Optional.of(event.index()))
+                      .backwardsFrom(
+                          events.lastSequenceNr(), 1, event -> Optional.of(event.index()))
                       .filter(index -> index <= view.index())
                       .findFirst()
                       .orElse(first.index());
@@ -139,7 +140,7 @@ final class PastObjects {
         .findFirst();
   }
 
-  Stream<NamedObject> nodesWithHostname(String name, Stream<NodeId> nodes) {
+  Stream<NamedObject> nodesEverNamed(String name, Stream<NodeId> nodes) {
     return nodes
         .filter(node -> hostnames(node).contains(name))
         .flatMap(node -> get(EntityKind.NODE, node.value()).stream());

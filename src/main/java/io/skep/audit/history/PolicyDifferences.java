@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
 import io.skep.entity.access.Policy;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import java.util.List;
 
 /** Compares two access policies rule by rule: roles, grants, and what needs an approval. */
@@ -20,7 +20,7 @@ final class PolicyDifferences {
         && from.protection().equals(to.protection())) {
       return List.of();
     }
-    return Differences.of(Masking.OFF).between(tree(from), tree(to));
+    return Differences.of(SecretMasking.OFF).between(tree(from), tree(to));
   }
 
   /** Flattens a policy into lists of strings, so that each rule is compared separately. */

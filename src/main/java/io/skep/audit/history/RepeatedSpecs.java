@@ -23,7 +23,7 @@ public final class RepeatedSpecs {
     return after.equals(before) && !after.runsToCompletion();
   }
 
-  static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
+  static boolean sameTaskSpec(ServiceSpec one, ServiceSpec other) {
     return withoutForceUpdate(one.taskTemplate()).equals(withoutForceUpdate(other.taskTemplate()));
   }
 
@@ -53,7 +53,7 @@ public final class RepeatedSpecs {
     }
     EntityEvents events = history.eventsOf(event.persistenceId());
     return events
-        .backFrom(
+        .backwardsFrom(
             events.lastSequenceNr(),
             Math.max(1, events.lastSequenceNr() - MAX_EVENTS_READ),
             stored ->
@@ -64,7 +64,7 @@ public final class RepeatedSpecs {
         .takeWhile(
             each -> {
               ServiceSpec earlier = specOf(each.recorded().event()).orElseThrow();
-              return taskSpecOnly ? sameTasks(earlier, spec) : earlier.equals(spec);
+              return taskSpecOnly ? sameTaskSpec(earlier, spec) : earlier.equals(spec);
             })
         .reduce((later, earlier) -> earlier);
   }

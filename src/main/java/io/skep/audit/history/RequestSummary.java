@@ -4,7 +4,7 @@ import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.request.RequestServed;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -56,7 +56,7 @@ final class RequestSummary {
   }
 
   static EventSummary of(
-      String actor, DisplayNames names, Meta meta, ContainerEntered event, Masking masking) {
+      String actor, DisplayNames names, Meta meta, ContainerEntered event, SecretMasking masking) {
     List<String> parts = new ArrayList<>(Objects.requireNonNullElse(event.details(), List.of()));
     if (event.node() != null && event.at() != null) {
       parts.add("on " + names.node(new NodeId(event.node())));

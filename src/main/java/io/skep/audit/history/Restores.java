@@ -12,7 +12,7 @@ public final class Restores {
   /** Reads from disk the first event of each restore, which marks a new branch of the log. */
   public static Stream<LoggedEvent> firstEvents(EventHistory history) {
     return history
-        .of(EntityKind.SWARM.persistenceId("swarm"))
+        .streamEventsOf(EntityKind.SWARM.persistenceId("swarm"))
         .filter(
             event ->
                 event.recorded().event() instanceof ClusterEvent.SwarmUpdated updated

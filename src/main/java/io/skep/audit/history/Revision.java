@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param automatic the kind of automatic update; null for a user's change
  * @param changesApplication false for job runs, scalings and the like, which a rollback skips
  * @param registryAuth the encrypted registry credentials for its image
- * @param outcome the status of its rollout; null if no rollout was needed
+ * @param rolloutStatus the status of its rollout; null if no rollout was needed
  * @param rolloutUntil the last revision that its rollout spans. A canary rollout continues through
  *     later revisions that only scale the service
  */
@@ -35,7 +35,7 @@ public record Revision(
     boolean changesApplication,
     ServiceSpec spec,
     @Nullable Sealed registryAuth,
-    @Nullable UpdateStatus outcome,
+    @Nullable UpdateStatus rolloutStatus,
     long rolloutUntil) {
   /** What created a revision. */
   public enum Origin {
@@ -48,7 +48,7 @@ public record Revision(
   /** Describes the changes since the previous revision; for the first revision, its image. */
   public String describeChanges(@Nullable Revision before, Differences differ) {
     if (before == null) {
-      return SpecDiff.image(EventJson.tree(spec));
+      return SpecDiff.image(EventJson.toTree(spec));
     }
     List<Difference> differences = differ.between(before.spec(), spec);
     return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion()
@@ -60,7 +60,7 @@ public record Revision(
   public boolean isSuperseded(long newest) {
     UpdateState inProgress =
         restoredRevision == null ? UpdateState.UPDATING : UpdateState.ROLLBACK_STARTED;
-    return rolloutUntil < newest && outcome != null && inProgress.is(outcome.state());
+    return rolloutUntil < newest && rolloutStatus != null && inProgress.is(rolloutStatus.state());
   }
 
   Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {
@@ -68,7 +68,7 @@ public record Revision(
   }
 
   Revision withRolloutUntil(long later) {
-    return with(outcome, registryAuth, later);
+    return with(rolloutStatus, registryAuth, later);
   }
 
   private Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth, long until) {

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RevisionCursor {
   private final EntityEvents events;
-  private final long lowest;
+  private final long minSequenceNr;
   private Position position;
   private @Nullable Iterator<RevisionEvent> earlierEvents;
 
   /** A revision, and the sequence number of the event that created it. */
-  record Position(long revision, long sequenceNr, RevisionMark mark) {
+  record Position(long revision, long sequenceNr, RevisionInfo mark) {
     /** Returns the first revision of the series that ends here; this revision if none does. */
     long seriesStart() {
       Automatic automatic = mark.automatic();
@@ -30,33 +30,33 @@ final class RevisionCursor {
   }
 
   /** An event that creates a revision. The mark says whether the update was automatic. */
-  record RevisionEvent(long sequenceNr, RevisionMark mark) {
+  record RevisionEvent(long sequenceNr, RevisionInfo mark) {
     static Optional<RevisionEvent> of(StoredEvent event) {
-      return RevisionMark.of(LoggedEvents.of(event).recorded())
+      return RevisionInfo.of(LoggedEvents.of(event).recorded())
           .map(mark -> new RevisionEvent(event.sequenceNr(), mark));
     }
 
     Position position(long countedRevision) {
-      return new Position(mark.number(countedRevision), sequenceNr, mark);
+      return new Position(mark.revisionOr(countedRevision), sequenceNr, mark);
     }
   }
 
-  RevisionCursor(EntityEvents events, long lowest, Position start) {
-    this.lowest = lowest;
+  RevisionCursor(EntityEvents events, long minSequenceNr, Position start) {
+    this.minSequenceNr = minSequenceNr;
     this.events = events;
     this.position = start;
   }
 
   /** Moves to the newest retained revision at or below the given one; empty if there is none. */
   Optional<Position> backTo(long revision) {
-    return backTo(revision, lowest);
+    return backTo(revision, minSequenceNr);
   }
 
   /** Moves to exactly this revision; empty if it was removed. */
   Optional<Position> find(long revision) {
     earlierEvents = null;
     Optional<Position> found =
-        backTo(revision, Math.max(lowest, revision)).filter(at -> at.revision() == revision);
+        backTo(revision, Math.max(minSequenceNr, revision)).filter(at -> at.revision() == revision);
     earlierEvents = null;
     return found;
   }
@@ -68,7 +68,7 @@ final class RevisionCursor {
       if (revisionEvents == null || jump > 1) {
         revisionEvents =
             events
-                .backFrom(position.sequenceNr() - jump, lowestSequenceNr, RevisionEvent::of)
+                .backwardsFrom(position.sequenceNr() - jump, lowestSequenceNr, RevisionEvent::of)
                 .iterator();
         earlierEvents = revisionEvents;
       }

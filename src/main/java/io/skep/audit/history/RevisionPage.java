@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A page of consecutive revisions of a service.
  *
- * @param lines oldest first; their specs are read as the stream is consumed
+ * @param entries oldest first; their specs are read as the stream is consumed
  * @param next the cursor for the next, older page: this page's first revision; empty at the end
  */
-public record RevisionPage(Stream<Line> lines, OptionalLong next) {
+public record RevisionPage(Stream<Entry> entries, OptionalLong next) {
   /**
    * A single revision, or a collapsed series of scheduled runs or automatic scalings.
    *
@@ -19,7 +19,7 @@ public record RevisionPage(Stream<Line> lines, OptionalLong next) {
    * @param before the last retained revision before this line; null if there is none
    * @param series null for a single revision
    */
-  public record Line(Revision revision, @Nullable Revision before, @Nullable Series series) {}
+  public record Entry(Revision revision, @Nullable Revision before, @Nullable Series series) {}
 
   /** A series' first revision, which retention may have removed, and its time; null if unknown. */
   public record Series(long first, @Nullable Instant startedAt) {}

@@ -68,11 +68,11 @@ public final class Revisions {
   private List<Revision> accept(LoggedEvent logged) {
     Object event = logged.recorded().event();
     amend(event);
-    RevisionMark mark = RevisionMark.of(logged.recorded()).orElse(null);
-    if (mark == null) {
+    RevisionInfo info = RevisionInfo.of(logged.recorded()).orElse(null);
+    if (info == null) {
       return List.of();
     }
-    long number = mark.number(nextNumber);
+    long number = info.revisionOr(nextNumber);
     boolean keepsCanaries = event instanceof ServiceUpdated it && it.canaries() == CanaryStep.KEEP;
     List<Revision> finished = List.of();
     if (keepsCanaries && ownsRollout && pending.size() <= MAX_ROLLOUT_SPAN) {
@@ -82,9 +82,9 @@ public final class Revisions {
       pending.clear();
       ownsRollout = !keepsCanaries;
     }
-    pending.add(newRevision(logged, mark, number));
+    pending.add(newRevision(logged, info, number));
     nextNumber = number + 1;
-    if (mark.movesPrevious()) {
+    if (info.setsPreviousSpec()) {
       lastTargetChange = () -> number;
     }
     return finished;
@@ -95,7 +95,7 @@ public final class Revisions {
     if (event instanceof ServiceUpdated update && update.minor() == ServiceUpdated.Minor.NOTE) {
       if (!pending.isEmpty()) {
         Revision last = pending.removeLast();
-        pending.add(last.with(last.outcome(), update.registryAuth()));
+        pending.add(last.with(last.rolloutStatus(), update.registryAuth()));
       }
     } else if (ownsRollout) {
       pending.set(0, amended(pending.getFirst(), event));
@@ -104,7 +104,7 @@ public final class Revisions {
 
   /** Applies a later event's rollout status to a revision. A rollback ends a running rollout. */
   private static Revision amended(Revision revision, Object event) {
-    String state = revision.outcome() == null ? null : revision.outcome().state();
+    String state = revision.rolloutStatus() == null ? null : revision.rolloutStatus().state();
     return switch (event) {
       case ServiceEvent.CanariesPromoted it -> revision.with(it.status(), revision.registryAuth());
       case UpdateStatusChanged changed -> revision.with(changed.status(), revision.registryAuth());
@@ -115,7 +115,7 @@ public final class Revisions {
     };
   }
 
-  private Revision newRevision(LoggedEvent logged, RevisionMark mark, long number) {
+  private Revision newRevision(LoggedEvent logged, RevisionInfo info, long number) {
     Content content =
         switch (logged.recorded().event()) {
           case ServiceCreated it ->
@@ -137,8 +137,8 @@ public final class Revisions {
         logged.recorded().meta(),
         content.origin(),
         content.restoredRevision(),
-        mark.kind(),
-        mark.changesApplication(),
+        info.kind(),
+        info.changesApplication(),
         content.spec(),
         content.registryAuth(),
         content.status(),

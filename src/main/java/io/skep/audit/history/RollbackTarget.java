@@ -23,8 +23,8 @@ public final class RollbackTarget {
       return Optional.empty();
     }
     return ServiceRevisions.of(log.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
-        .flatMap(LastRolledOut::of)
-        .filter(good -> !RepeatedSpecs.sameTasks(good.spec(), service.spec()))
+        .flatMap(LastGoodRevision::of)
+        .filter(good -> !RepeatedSpecs.sameTaskSpec(good.spec(), service.spec()))
         .filter(good -> References.allExist(view, good.spec()));
   }
 }

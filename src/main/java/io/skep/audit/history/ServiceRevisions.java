@@ -2,7 +2,7 @@ package io.skep.audit.history;
 
 import io.skep.audit.history.RevisionCursor.Position;
 import io.skep.audit.history.RevisionCursor.RevisionEvent;
-import io.skep.audit.history.RevisionPage.Line;
+import io.skep.audit.history.RevisionPage.Entry;
 import io.skep.audit.history.RevisionPage.Series;
 import io.skep.journal.StoredEvent;
 import io.skep.model.ServiceId;
@@ -56,7 +56,7 @@ public final class ServiceRevisions {
     EntityEvents events = lowestSequenceNr > 1 ? all.since(lowestSequenceNr) : all;
     Iterator<RevisionEvent> revisionEvents =
         events
-            .backFrom(
+            .backwardsFrom(
                 events.lastSequenceNr(),
                 lowestSequenceNr,
                 event ->
@@ -87,7 +87,7 @@ public final class ServiceRevisions {
       revisionEvent = earlier.next();
       later++;
     }
-    return revisionEvent.mark().number(1) + later;
+    return revisionEvent.mark().revisionOr(1) + later;
   }
 
   public long newest() {
@@ -157,17 +157,17 @@ public final class ServiceRevisions {
   }
 
   /** Returns all retained revisions, oldest first and read lazily. */
-  public Stream<Line> all() {
+  public Stream<Entry> all() {
     AtomicReference<@Nullable Revision> before = new AtomicReference<>();
     return Revisions.from(
-            oldest(),
+            oldestRevision(),
             () -> lowestSequenceNr > 1 ? 0 : 1,
             deserialize(events.between(lowestSequenceNr, events.lastSequenceNr())))
-        .map(revision -> new Line(revision, before.getAndSet(revision), null));
+        .map(revision -> new Entry(revision, before.getAndSet(revision), null));
   }
 
   /** Returns the number of the first revision that is not in the archive. */
-  private long oldest() {
+  private long oldestRevision() {
     if (lowestSequenceNr == 1) {
       return 1;
     }
@@ -195,7 +195,7 @@ public final class ServiceRevisions {
     int unmarked = 0;
     while (next.isPresent() && spans.size() < limit && unmarked < MAX_UNMARKED_PER_PAGE) {
       Position last = next.get();
-      boolean collapses = collapse && last.mark().isRoutine();
+      boolean collapses = collapse && last.mark().isRunOrScaling();
       long first = collapses ? last.seriesStart() : last.revision();
       next = cursor.backTo(first - 1);
       while (collapses && continuesSeries(next, last) && ++unmarked < MAX_UNMARKED_PER_PAGE) {
@@ -205,7 +205,7 @@ public final class ServiceRevisions {
       spans.addFirst(new Span(next.orElse(null), first, last));
     }
     return new RevisionPage(
-        lines(spans),
+        entries(spans),
         next.isPresent() ? OptionalLong.of(spans.getFirst().first()) : OptionalLong.empty());
   }
 
@@ -213,7 +213,7 @@ public final class ServiceRevisions {
     return earlier.isPresent() && earlier.get().mark().kind() == last.mark().kind();
   }
 
-  private Stream<Line> lines(List<Span> spans) {
+  private Stream<Entry> entries(List<Span> spans) {
     Position start = spans.isEmpty() ? null : spans.getFirst().before();
     AtomicReference<@Nullable Revision> before =
         new AtomicReference<>(start == null ? null : read(start));
@@ -225,7 +225,7 @@ public final class ServiceRevisions {
                   span.first() == last.number()
                       ? null
                       : new Series(span.first(), seriesStartTime(span));
-              return new Line(last, before.getAndSet(last), series);
+              return new Entry(last, before.getAndSet(last), series);
             });
   }
 
@@ -269,7 +269,7 @@ public final class ServiceRevisions {
   private long lastChangeBefore(Position position) {
     RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, position);
     Optional<Position> at = cursor.backTo(position.revision() - 1);
-    while (at.isPresent() && !at.get().mark().movesPrevious()) {
+    while (at.isPresent() && !at.get().mark().setsPreviousSpec()) {
       at = cursor.backTo(at.get().seriesStart() - 1);
     }
     return at.map(Position::revision).orElse(lowestSequenceNr > 1 ? 0 : 1L);

@@ -44,7 +44,10 @@ final class SwarmSummary {
           new EventSummary(actor, token(it.id()), "revoked", "");
       case ClusterEvent.DefaultsAdopted(int format) ->
           new EventSummary(
-              actor, SWARM, "defaults adopted", "of Skep " + Release.oldestWith(format).version());
+              actor,
+              SWARM,
+              "defaults adopted",
+              "of Skep " + Release.oldestWithFormat(format).version());
       default -> new EventSummary(actor, SWARM, EventSummary.actionOf(logged), "");
     };
   }

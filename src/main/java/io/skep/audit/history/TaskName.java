@@ -1,7 +1,7 @@
 package io.skep.audit.history;
 
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ record TaskName(String service, String rest) {
   static TaskName of(String text) {
     String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
     int dot = name.indexOf('.');
-    if (dot > 0 && name.startsWith(OneOff.serviceName("") + ".", dot)) { // as in web.run.1
+    if (dot > 0 && name.startsWith(OneOffNames.serviceName("") + ".", dot)) { // as in web.run.1
       dot = name.indexOf('.', dot + 1);
     }
     return dot < 1

@@ -8,7 +8,7 @@ import io.skep.entity.task.Task;
 import io.skep.entity.volume.Volume;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.TaskState;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -32,7 +32,7 @@ public final class ViewDiff {
   private final Differences differ;
   private final List<Change> changes = new ArrayList<>();
 
-  private ViewDiff(SwarmView from, SwarmView to, Masking masking) {
+  private ViewDiff(SwarmView from, SwarmView to, SecretMasking masking) {
     this.differ = Differences.of(masking, to, from);
     this.from = from;
     this.to = to;
@@ -69,10 +69,10 @@ public final class ViewDiff {
 
   /** Returns the changes of settings, nodes, services, tasks and other objects, in that order. */
   public static List<Change> of(SwarmView from, SwarmView to) {
-    return of(from, to, Masking.ON);
+    return of(from, to, SecretMasking.ON);
   }
 
-  public static List<Change> of(SwarmView from, SwarmView to, Masking masking) {
+  public static List<Change> of(SwarmView from, SwarmView to, SecretMasking masking) {
     ViewDiff diff = new ViewDiff(from, to, masking);
     diff.compareSettings();
     diff.compareObjects(
@@ -178,7 +178,10 @@ public final class ViewDiff {
 
   private static String hosts(Volume volume) {
     List<String> names =
-        volume.activeAttachments().stream().map(each -> each.host().hostname()).sorted().toList();
+        volume.attachmentsWithAccess().stream()
+            .map(each -> each.host().hostname())
+            .sorted()
+            .toList();
     return names.isEmpty() ? "none" : String.join(" ", names);
   }
 
@@ -244,7 +247,7 @@ public final class ViewDiff {
               Task task = entry.value();
               if (task.desired().compareTo(TaskState.RUNNING) <= 0 && !task.state().isTerminal()) {
                 slots.merge(
-                    names.slot(task),
+                    names.slotName(task),
                     new SlotTask(id, task, hostname(names, task.nodeId())),
                     ViewDiff::newer);
               }

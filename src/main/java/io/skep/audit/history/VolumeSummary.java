@@ -49,24 +49,24 @@ final class VolumeSummary {
                       it.grant().name(),
                       it.host().hostname(),
                       it.grant().writes() ? "" : ", read-only"));
-      case VolumeEvent.VolumeAttached it -> progress("attached to " + node(it.node()));
-      case VolumeEvent.VolumeMounted it -> progress("mounted on " + node(it.node()));
-      case VolumeEvent.VolumeReturned it -> progress("returned by " + tasks(it.tasks()));
-      case VolumeEvent.VolumeVacated it -> progress("no longer needed on " + node(it.node()));
-      case VolumeEvent.VolumeUnmounted it -> progress("unmounted on " + node(it.node()));
+      case VolumeEvent.VolumeAttached it -> progress("attached to " + nodeName(it.node()));
+      case VolumeEvent.VolumeMounted it -> progress("mounted on " + nodeName(it.node()));
+      case VolumeEvent.VolumeReturned it -> progress("returned by " + taskNames(it.tasks()));
+      case VolumeEvent.VolumeVacated it -> progress("no longer needed on " + nodeName(it.node()));
+      case VolumeEvent.VolumeUnmounted it -> progress("unmounted on " + nodeName(it.node()));
       case VolumeEvent.VolumeReleased it ->
           action(
               "released",
               "from %s%s  (%s)"
                   .formatted(
-                      node(it.node()),
+                      nodeName(it.node()),
                       it.withoutDriver() ? ", without its driver" : "",
                       it.reason()));
-      case VolumeEvent.VolumeDetached it -> progress("detached from " + node(it.node()));
+      case VolumeEvent.VolumeDetached it -> progress("detached from " + nodeName(it.node()));
       case VolumeEvent.VolumeNodeGone it ->
-          progress("is not cleaned up on " + node(it.node()) + ", which was removed");
+          progress("is not cleaned up on " + nodeName(it.node()) + ", which was removed");
       case VolumeEvent.VolumeFailed it ->
-          progress("failed to " + it.step().describe(node(it.node())) + ": " + it.error());
+          progress("failed to " + it.step().describe(nodeName(it.node())) + ": " + it.error());
       case VolumeEvent.VolumeSuspended _ -> action("suspended", "the swarm was restored");
       case VolumeEvent.VolumeDoubted it ->
           progress(
@@ -91,7 +91,7 @@ final class VolumeSummary {
     return action("", detail);
   }
 
-  private String node(@Nullable NodeId node) {
+  private String nodeName(@Nullable NodeId node) {
     return attachments.stream()
         .filter(each -> each.node().equals(node))
         .map(each -> each.host().hostname())
@@ -99,7 +99,7 @@ final class VolumeSummary {
         .orElseGet(() -> node == null ? "" : new DisplayNames(before).node(node));
   }
 
-  private String tasks(List<TaskId> tasks) {
+  private String taskNames(List<TaskId> tasks) {
     return attachments.stream()
         .flatMap(each -> each.grants().stream())
         .filter(grant -> tasks.contains(grant.task()))

@@ -9,10 +9,10 @@ import io.skep.model.MoveId;
 import io.skep.model.ServiceId;
 import io.skep.model.SlotData;
 import io.skep.model.TaskId;
+import io.skep.state.BlockedNodes;
 import io.skep.state.LocalData;
 import io.skep.state.LoggedEvent;
 import io.skep.state.Moves;
-import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
 import java.time.Instant;
@@ -71,7 +71,7 @@ public final class WaitReport {
   private static String lastMove(SwarmView view, ServiceId id) {
     String name = view.service(id).map(it -> it.value().name()).orElse("");
     Moves moves = view.shared().moves();
-    for (MoveId each : moves.newest()) {
+    for (MoveId each : moves.newestFirst()) {
       Move move = moves.get(each).orElseThrow().value();
       for (MoveSpec.Part part : move.spec().parts()) {
         // part() is the index of the part (group of volumes) that is moving now.
@@ -127,7 +127,7 @@ public final class WaitReport {
   /** Names an unhealthy node that a global service's update has skipped; "" if there is none. */
   private static String skippedNode(
       SwarmView view, ServiceId id, Service service, DisplayNames names) {
-    SickNodes unhealthyNodes = new SickNodes(view);
+    BlockedNodes unhealthyNodes = new BlockedNodes(view);
     return view.tasksOf(id).stream()
         .map(each -> view.task(each).orElseThrow().value())
         .filter(task -> task.slot() == 0 && task.isRunnable())

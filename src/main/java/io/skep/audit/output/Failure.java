@@ -42,10 +42,10 @@ public record Failure(
     NodeId node = task.nodeId();
     boolean isUnhealthy = task.isRunnable() && task.status().failsHealthCheck();
     Instant time = isUnhealthy ? task.updatedAt() : task.endedAt();
-    if (!(isUnhealthy || task.outcome().hasLastOutput())
+    if (!(isUnhealthy || task.outcome().endedAbnormally())
         || node == null
         || time == null
-        || !LastOutputLabel.allows(task.serviceLabels())) {
+        || !LastOutputLabel.allowsStoring(task.serviceLabels())) {
       return Optional.empty();
     }
     String error = Objects.requireNonNullElse(task.status().explainedError(), "");
@@ -58,7 +58,7 @@ public record Failure(
             new DisplayNames(view).node(node),
             task.revision(),
             RepeatedSpecs.withoutForceUpdate(task.spec())
-                .map(spec -> EventJson.tree(spec).toString())
+                .map(spec -> EventJson.toTree(spec).toString())
                 .orElse("")
                 .hashCode(),
             time,

@@ -96,7 +96,7 @@ public record KeptOutput(
   }
 
   /** Whether this failure's output is missing, and is recent enough to be stored. */
-  boolean needs(Failure failure) {
+  boolean lacksOutputOf(Failure failure) {
     return failure.time().isAfter(removedUntil)
         && entries.stream()
             .noneMatch(

@@ -84,7 +84,7 @@ final class OutputCollector {
       KeptOutput stored = store.read(service).filter(_ -> isEnabled.test(service)).orElse(null);
       Map<Failure, CompletableFuture<Optional<TaskOutput>>> requests = new HashMap<>();
       failures.stream()
-          .filter(failure -> stored != null && stored.needs(failure))
+          .filter(failure -> stored != null && stored.lacksOutputOf(failure))
           .forEach(failure -> requests.put(failure, fetch(failure)));
       NavigableMap<Failure, TaskOutput> responses = new TreeMap<>(Failure.NEWEST_FIRST.reversed());
       requests.forEach(
@@ -115,12 +115,12 @@ final class OutputCollector {
   private void save(ServiceId service, Map<Failure, TaskOutput> oldestFirst) {
     if (!oldestFirst.isEmpty()
         && isEnabled.test(service)
-        && store.update(service, stored -> with(stored, oldestFirst))) {
+        && store.update(service, stored -> withOutputs(stored, oldestFirst))) {
       onChange.accept(service);
     }
   }
 
-  private static KeptOutput with(KeptOutput before, Map<Failure, TaskOutput> oldestFirst) {
+  private static KeptOutput withOutputs(KeptOutput before, Map<Failure, TaskOutput> oldestFirst) {
     KeptOutput stored = before;
     for (Map.Entry<Failure, TaskOutput> each : oldestFirst.entrySet()) {
       stored = stored.with(each.getKey(), each.getValue());

@@ -93,14 +93,14 @@ public final class OutputFiles {
 
   void write(KeptOutput output) throws IOException {
     Path file = file(output.service());
-    byte[] sealed = cipher.seal(json(output)).base64().getBytes(StandardCharsets.US_ASCII);
+    byte[] encrypted = cipher.encrypt(json(output)).base64().getBytes(StandardCharsets.US_ASCII);
     if (Files.notExists(file)) {
       Files.createDirectories(directory);
-      AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
+      AtomicFile.replace(file, encrypted, AtomicFile.PRIVATE);
       return;
     }
     try (FileChannel old = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      AtomicFile.replace(file, sealed, AtomicFile.PRIVATE);
+      AtomicFile.replace(file, encrypted, AtomicFile.PRIVATE);
       overwrite(old);
     }
   }
@@ -148,10 +148,10 @@ public final class OutputFiles {
   }
 
   /** Decrypts a file. Damaged content counts as missing, since the other managers have copies. */
-  private Optional<KeptOutput> decrypt(String sealed) {
+  private Optional<KeptOutput> decrypt(String encrypted) {
     try {
       return Optional.of(
-          StoredJson.MAPPER.readValue(cipher.open(new Sealed(sealed)), KeptOutput.class));
+          StoredJson.MAPPER.readValue(cipher.decrypt(new Sealed(encrypted)), KeptOutput.class));
     } catch (JsonProcessingException | IllegalStateException | IllegalArgumentException e) {
       // Logs only the exception's type, because its message could quote task output.
       LOG.warn("ignored a damaged file for {}: {}", directory, e.getClass().getSimpleName());

@@ -75,7 +75,7 @@ final class OutputReplicator {
     notifyAll();
   }
 
-  synchronized void changed(ServiceId service) {
+  synchronized void onLocalChange(ServiceId service) {
     changeCounter++;
     copies.values().forEach(copy -> copy.outOfSync.put(service, changeCounter));
     notifyAll();
@@ -150,7 +150,7 @@ final class OutputReplicator {
     if (ours != null && !shouldStop(copy)) {
       KeptOutput merged = others.merge(copy.address, ours).toCompletableFuture().join();
       if (store.update(service, current -> current.merge(merged))) {
-        changed(service);
+        onLocalChange(service);
       }
     }
     synchronized (this) {

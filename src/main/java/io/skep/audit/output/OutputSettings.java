@@ -12,7 +12,7 @@ import java.util.Optional;
  * The settings under {@code skep.last-output}: whether, and for how long after the failure, the
  * last log lines of failed tasks are stored.
  */
-public record OutputSettings(boolean enabled, Duration age) {
+public record OutputSettings(boolean enabled, Duration maxAge) {
   public static OutputSettings of(Config skep) {
     return new OutputSettings(
         skep.getBoolean("last-output.enabled"), skep.getDuration("last-output.age"));
@@ -20,14 +20,14 @@ public record OutputSettings(boolean enabled, Duration age) {
 
   /** Returns why a service's output is not stored; empty if it is. */
   Optional<String> disabledReason(SwarmView view, ServiceId service) {
-    if (!view.allows(Feature.LAST_OUTPUT)) {
+    if (!view.supports(Feature.LAST_OUTPUT)) {
       return Optional.of("no output is kept until you run 'skep upgrade finish'");
     }
     if (!enabled) {
       return Optional.of("no output is kept, as the leader has skep.last-output.enabled = off");
     }
     return view.service(service)
-        .filter(found -> !LastOutputLabel.allows(found.value().spec().labels()))
+        .filter(found -> !LastOutputLabel.allowsStoring(found.value().spec().labels()))
         .map(_ -> "no output is kept, as the service has " + LastOutputLabel.LABEL + "=off");
   }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class OutputStore {
   /** A service's creation (as a log index), its file's digest, and its oldest failure's time. */
-  record Summary(long created, String digest, Optional<Instant> oldest) {}
+  record Summary(long createdIndex, String digest, Optional<Instant> oldestFailure) {}
 
   private final OutputFiles files;
   private final Supplier<SwarmView> view;
@@ -78,7 +78,7 @@ public final class OutputStore {
 
   synchronized void deleteRemovedServices() {
     for (Map.Entry<ServiceId, Summary> each : Map.copyOf(summaries()).entrySet()) {
-      if (!closed && isRemoved(each.getKey(), each.getValue().created())) {
+      if (!closed && isRemoved(each.getKey(), each.getValue().createdIndex())) {
         var _ =
             onDisk(
                 () -> {
@@ -119,9 +119,9 @@ public final class OutputStore {
    * Whether a service's output can be deleted. The local swarm state must include the service's
    * creation, because a lagging one lacks new services too. A failed deployment's output stays.
    */
-  private boolean isRemoved(ServiceId service, long created) {
+  private boolean isRemoved(ServiceId service, long createdIndex) {
     SwarmView current = view.get();
-    return current.index() >= created
+    return current.index() >= createdIndex
         && current.service(service).isEmpty()
         && !current.shared().deployments().hasFailureOf(service);
   }

@@ -51,7 +51,7 @@ public final class CompactRange {
     long index = size++;
     listener.onComplete(height, index, hash);
     while ((index & 1) == 1) {
-      hash = Hash.node(peaks.removeLast(), hash);
+      hash = Hash.ofChildren(peaks.removeLast(), hash);
       height++;
       index >>= 1;
       listener.onComplete(height, index, hash);
@@ -70,7 +70,7 @@ public final class CompactRange {
 
   public Hash root() {
     return peaks.reversed().stream()
-        .reduce((right, left) -> Hash.node(left, right))
+        .reduce((right, left) -> Hash.ofChildren(left, right))
         .orElse(Hash.EMPTY);
   }
 }

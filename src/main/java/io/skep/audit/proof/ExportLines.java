@@ -52,12 +52,12 @@ public final class ExportLines {
 
   /** Returns the signed checkpoint for the first line. */
   public static String checkpoint(SignerKey key, Checkpoint checkpoint, ExportStart start) {
-    return key.signedNote(checkpoint.text() + extension(start));
+    return key.signedNote(checkpoint.text() + checkpointSuffix(start));
   }
 
-  static String extension(ExportStart start) {
+  static String checkpointSuffix(ExportStart start) {
     return SIGNS_GAPS
-        + (start.piece().isEmpty() ? "" : "previous " + start.piece() + "\n")
+        + (start.previousFile().isEmpty() ? "" : "previous " + start.previousFile() + "\n")
         + (start.signer() == null ? "" : SIGNER_PREFIX + start.signer() + "\n");
   }
 
@@ -88,7 +88,9 @@ public final class ExportLines {
             .put("checkpoint", checkpoint);
     if (start.archivedIndex() > 0) {
       ArrayNode peaks =
-          json.put("after", start.archivedIndex()).put("previous", start.piece()).putArray("peaks");
+          json.put("after", start.archivedIndex())
+              .put("previous", start.previousFile())
+              .putArray("peaks");
       start.tree().peaks().forEach(peak -> peaks.add(peak.toString()));
     }
     return line(json.toString());

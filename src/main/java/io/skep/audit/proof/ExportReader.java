@@ -37,10 +37,10 @@ final class ExportReader {
   record Event(byte[] leaf, byte @Nullable [] payload) implements Line {}
 
   /** An event outside the exported range, included because later events depend on it. */
-  record Kept(Event event) implements Line {}
+  record RepeatedEvent(Event event) implements Line {}
 
   /** Any other line: the header, a group of Merkle tree hashes, or a signature. */
-  record Other(JsonNode json, String text) implements Line {
+  record JsonLine(JsonNode json, String text) implements Line {
     /** Whether this line equals the given bytes exactly, with no extra fields. */
     boolean matches(byte[] line) {
       return Arrays.equals(bytes(text + "\n"), line);
@@ -53,7 +53,7 @@ final class ExportReader {
     UNREADABLE
   }
 
-  ExportReader(InputStream file) throws IOException, ForgedException {
+  ExportReader(InputStream file) throws IOException, VerificationException {
     PushbackInputStream bytes = new PushbackInputStream(file);
     int first = bytes.read();
     if (first >= 0) {
@@ -63,33 +63,35 @@ final class ExportReader {
     try {
       this.in =
           new BufferedReader(
-              new LineLimit(
+              new LineLimitReader(
                   isPlainText
                       ? TextFile.reader(bytes)
                       : new InputStreamReader(
                           new GZIPInputStream(bytes, 1 << 16), StandardCharsets.ISO_8859_1)),
               1 << 16);
     } catch (ZipException | EOFException e) {
-      throw new ForgedException(
+      throw new VerificationException(
           "not an export of Skep: "
               + (e instanceof EOFException ? "the file is empty or too short" : e.getMessage()));
     }
     if (isPlainText) {
       in.mark(1);
       if (in.read() != '{') {
-        throw new ForgedException("not an export of Skep: neither gzip nor lines of JSON");
+        throw new VerificationException("not an export of Skep: neither gzip nor lines of JSON");
       }
       in.reset();
     }
   }
 
-  /** Reads the next line. Throws {@link ForgedException} if the file is damaged or truncated. */
-  Line next() throws IOException, ForgedException {
+  /**
+   * Reads the next line. Throws {@link VerificationException} if the file is damaged or truncated.
+   */
+  Line next() throws IOException, VerificationException {
     try {
       String line = isPlainText ? readPlainLine() : in.readLine();
       return line == null ? None.END : parse(line);
-    } catch (ZipException | EOFException | LineLimit.ExceededException e) {
-      throw new ForgedException(
+    } catch (ZipException | EOFException | LineLimitReader.ExceededException e) {
+      throw new VerificationException(
           "the file is damaged or cut off after event " + lastEventIndex + ": " + e.getMessage());
     }
   }
@@ -110,7 +112,7 @@ final class ExportReader {
   }
 
   /** Skips to the next event; null if there are no more. */
-  @Nullable Event nextEvent() throws IOException, ForgedException {
+  @Nullable Event nextEvent() throws IOException, VerificationException {
     for (Line line = next(); line != None.END; line = next()) {
       if (line instanceof Event event) {
         return event;
@@ -127,11 +129,11 @@ final class ExportReader {
         return event;
       }
       if (line.startsWith(ExportLines.KEPT_PREFIX)) { // an event outside the range
-        return new Kept(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
+        return new RepeatedEvent(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
       }
       return line.length() > MAX_JSON_LINE_LENGTH
           ? None.UNREADABLE
-          : new Other(PlainJson.MAPPER.readTree(bytes(line)), line);
+          : new JsonLine(PlainJson.MAPPER.readTree(bytes(line)), line);
     } catch (IOException | IllegalArgumentException e) {
       return None.UNREADABLE;
     }

@@ -2,9 +2,9 @@ package io.skep.audit.proof;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.proof.ExportReader.Event;
+import io.skep.audit.proof.ExportReader.JsonLine;
 import io.skep.audit.proof.ExportReader.Line;
 import io.skep.audit.proof.ExportReader.None;
-import io.skep.audit.proof.ExportReader.Other;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -84,16 +84,16 @@ public final class ExportVerifier {
 
     /** Returns the unsigned gaps, which a logged retention event must still account for. */
     public Gaps unsignedGaps() {
-      return signsGaps ? gaps.withoutGaps() : gaps;
+      return signsGaps ? gaps.withCountsCleared() : gaps;
     }
   }
 
-  private ExportVerifier(InputStream file) throws IOException, ForgedException {
+  private ExportVerifier(InputStream file) throws IOException, VerificationException {
     this.in = new ExportReader(file);
-    if (!(in.next() instanceof Other first)
+    if (!(in.next() instanceof JsonLine first)
         || !Set.of(ExportLines.FORMAT, ExportLines.FORMAT_WITH_ARCHIVE)
             .contains(first.json().path("format").asText())) {
-      throw new ForgedException("not an export of the format " + ExportLines.FORMAT);
+      throw new VerificationException("not an export of the format " + ExportLines.FORMAT);
     }
     JsonNode header = first.json();
     try {
@@ -103,11 +103,12 @@ public final class ExportVerifier {
       this.start = start(header, checkpoint.size(), previousSigner(note));
       this.signsGaps = !note.text().equals(checkpoint.text());
       if (!first.matches(ExportLines.header(ownKey, header.path("checkpoint").asText(), start))
-          || (signsGaps && !note.text().equals(checkpoint.text() + ExportLines.extension(start)))) {
+          || (signsGaps
+              && !note.text().equals(checkpoint.text() + ExportLines.checkpointSuffix(start)))) {
         throw new IllegalArgumentException("it is not what was signed");
       }
     } catch (IllegalArgumentException e) {
-      throw new ForgedException("the first line was changed: " + e.getMessage());
+      throw new VerificationException("the first line was changed: " + e.getMessage());
     }
     this.tree = start.tree().copy();
     in.startAfter(start.archivedIndex());
@@ -141,12 +142,12 @@ public final class ExportVerifier {
   }
 
   /** Reads where an export begins, without verifying anything. */
-  public static ExportStart startOf(InputStream file) throws IOException, ForgedException {
+  public static ExportStart startOf(InputStream file) throws IOException, VerificationException {
     return new ExportVerifier(file).start;
   }
 
   /** Reads the checkpoint of an export, without verifying anything. */
-  public static SignedNote checkpoint(InputStream file) throws IOException, ForgedException {
+  public static SignedNote checkpoint(InputStream file) throws IOException, VerificationException {
     return new ExportVerifier(file).note;
   }
 
@@ -158,19 +159,19 @@ public final class ExportVerifier {
    *     file is complete and undamaged
    * @param known must be a prefix of the same log; null for none. It is ignored if it ends before
    *     the file's {@linkplain Verified#start start}
-   * @throws ForgedException with the first problem found
+   * @throws VerificationException with the first problem found
    */
   public static Verified verify(
       InputStream file, List<VerifierKey> keys, @Nullable KnownCheckpoint known, Progress progress)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     ExportVerifier verifier = new ExportVerifier(file);
     List<VerifierKey> trusted = keys.isEmpty() ? List.of(verifier.ownKey) : keys;
     verifier.signers = verifier.note.signedBy(trusted);
     if (verifier.signers.isEmpty()) {
-      throw new ForgedException("the checkpoint is not signed by " + trusted.getFirst());
+      throw new VerificationException("the checkpoint is not signed by " + trusted.getFirst());
     }
     if (verifier.note.signedBy(List.of(verifier.ownKey)).isEmpty()) {
-      throw new ForgedException("the first line was changed: it names another key");
+      throw new VerificationException("the first line was changed: it names another key");
     }
     if (verifier.start.archivedIndex() > 0) {
       verifier.verifyKept(progress);
@@ -186,12 +187,12 @@ public final class ExportVerifier {
         verifier.gaps);
   }
 
-  private void verifyKept(Progress progress) throws IOException, ForgedException {
+  private void verifyKept(Progress progress) throws IOException, VerificationException {
     CompactRange kept = CompactRange.empty();
     GapGroup group = new GapGroup(ExportLines.KEPT_GROUP);
     try {
       Line line = in.next();
-      for (; line instanceof ExportReader.Kept(Event event); line = in.next()) {
+      for (; line instanceof ExportReader.RepeatedEvent(Event event); line = in.next()) {
         EventRecord leaf = EventRecord.parse(event.leaf());
         requirePayloadDigest(event, leaf);
         // No archive file can confirm a kept event that is newer than the archived ones, so its
@@ -203,7 +204,7 @@ public final class ExportVerifier {
         kept.append(Hash.leaf(event.leaf()));
         progress.onKeptEvent(leaf, Hash.leaf(event.leaf()));
       }
-      if (!(line instanceof Other last)) {
+      if (!(line instanceof JsonLine last)) {
         throw new IllegalArgumentException("no seal");
       }
       String text = last.json().path("seal").asText();
@@ -215,24 +216,27 @@ public final class ExportVerifier {
       }
       requireSigned(group, listedGaps(last));
     } catch (IllegalArgumentException e) {
-      throw new ForgedException("the events that it keeps from outside of its range were changed");
+      throw new VerificationException(
+          "the events that it keeps from outside of its range were changed");
     }
   }
 
-  private String listedGaps(Other line) {
+  private String listedGaps(JsonLine line) {
     return signsGaps ? line.json().path("gaps").asText() : "";
   }
 
-  private void requireSigned(GapGroup group, String listed) throws ForgedException {
+  private void requireSigned(GapGroup group, String listed) throws VerificationException {
     if (signsGaps) {
       group.requireSigned(listed, checkpoint.root(), signers);
     }
   }
 
-  private static void requirePayloadDigest(Event event, EventRecord leaf) throws ForgedException {
+  private static void requirePayloadDigest(Event event, EventRecord leaf)
+      throws VerificationException {
     byte[] payload = event.payload();
     if (payload != null && !leaf.payload().equals(EventRecord.digest(payload))) {
-      throw new ForgedException("event " + leaf.index() + " was changed: its payload is another");
+      throw new VerificationException(
+          "event " + leaf.index() + " was changed: its payload is another");
     }
   }
 
@@ -240,11 +244,11 @@ public final class ExportVerifier {
       new KnownCheckpoint("an empty log", new Checkpoint("", 0, Hash.EMPTY));
 
   private @Nullable Instant verify(KnownCheckpoint known, Progress progress)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     long size = checkpoint.size();
     long knownSize = known.checkpoint().size();
     if (knownSize > size) {
-      throw new ForgedException(
+      throw new VerificationException(
           "the log ends at event %d, but %s has %d".formatted(size, known.name(), knownSize));
     }
     boolean tilesMatchRoot = readLeadingTiles().equals(checkpoint.root());
@@ -261,31 +265,31 @@ public final class ExportVerifier {
       progress.onProgress(tree.size(), size);
     }
     if (in.next() != None.END) {
-      throw new ForgedException("something was added after event " + size + ", the last one");
+      throw new VerificationException("something was added after event " + size + ", the last one");
     }
     if (!tree.root().equals(checkpoint.root())) {
-      throw new ForgedException(
+      throw new VerificationException(
           "events %d to %d are not those that were signed; which of them were changed, only another"
                   .formatted(Math.max(knownSize, start.archivedIndex()) + 1, size)
               + " export can tell");
     }
     if (!tilesMatchRoot) {
-      throw new ForgedException("the events are right, but the first tiles were changed");
+      throw new VerificationException("the events are right, but the first tiles were changed");
     }
     return last;
   }
 
-  private void requirePrefix(KnownCheckpoint known) throws ForgedException {
+  private void requirePrefix(KnownCheckpoint known) throws VerificationException {
     if (tree.size() == known.checkpoint().size()
         && !tree.root().equals(known.checkpoint().root())) {
-      throw new ForgedException(
+      throw new VerificationException(
           "the history was forked: events 1 to %d are not those of %s"
               .formatted(tree.size(), known.name()));
     }
   }
 
   /** Reads the tiles before the first event, and returns the Merkle root that they yield. */
-  private Hash readLeadingTiles() throws IOException, ForgedException {
+  private Hash readLeadingTiles() throws IOException, VerificationException {
     long fullTiles = checkpoint.size() / TilePath.WIDTH;
     long first = start.archivedIndex() / TilePath.WIDTH;
     CompactRange upper = CompactRange.of(first, start.tree().peaks());
@@ -304,13 +308,14 @@ public final class ExportVerifier {
     return all.root();
   }
 
-  private Tile readTile(int level, TilePath path, int skipped) throws IOException, ForgedException {
+  private Tile readTile(int level, TilePath path, int skipped)
+      throws IOException, VerificationException {
     String name = level + "/" + path;
     Line line = in.next();
     if (line instanceof Event) {
-      throw new ForgedException("an event was added after event " + tree.size());
+      throw new VerificationException("an event was added after event " + tree.size());
     }
-    if (line instanceof Other tile && tile.json().path("tile").asText().equals(name)) {
+    if (line instanceof JsonLine tile && tile.json().path("tile").asText().equals(name)) {
       try {
         byte[] hashes = Base64.getDecoder().decode(tile.json().path("hashes").asText());
         String listed = level == 0 ? listedGaps(tile) : "";
@@ -319,21 +324,21 @@ public final class ExportVerifier {
           return new Tile(path.toString(), Hash.split(hashes), listed);
         }
       } catch (IllegalArgumentException notBase64) {
-        throw new ForgedException("tile " + name + " was changed");
+        throw new VerificationException("tile " + name + " was changed");
       }
     }
-    throw new ForgedException("tile " + name + " was changed or removed");
+    throw new VerificationException("tile " + name + " was changed or removed");
   }
 
   /** Returns the expected hashes of the next tile of events. */
-  private Tile nextTile(boolean tilesMatchRoot) throws IOException, ForgedException {
+  private Tile nextTile(boolean tilesMatchRoot) throws IOException, VerificationException {
     int block = (int) ((tree.size() - start.archivedIndex()) / TilePath.WIDTH);
     if (block == tileRoots.size()) {
       return lastTile;
     }
     Tile tile = readTile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
     if (tilesMatchRoot && !Hash.root(tile.hashes()).equals(tileRoots.get(block))) {
-      throw new ForgedException(
+      throw new VerificationException(
           "the hashes of events %d to %d were changed"
               .formatted(tree.size() + 1, tree.size() + TilePath.WIDTH));
     }
@@ -341,17 +346,17 @@ public final class ExportVerifier {
   }
 
   private Instant verify(Hash expected, GapGroup group, Progress progress)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     long index = tree.size() + 1;
     Line line = in.next();
     if (!(line instanceof Event event) || !Hash.leaf(event.leaf()).equals(expected)) {
-      throw new ForgedException(describeMismatch(index, line, expected));
+      throw new VerificationException(describeMismatch(index, line, expected));
     }
     tree.append(expected);
     try {
       EventRecord leaf = EventRecord.parse(event.leaf());
       if (leaf.index() != index) {
-        throw new ForgedException("event " + index + " was signed as event " + leaf.index());
+        throw new VerificationException("event " + index + " was signed as event " + leaf.index());
       }
       requirePayloadDigest(event, leaf);
       gaps = gaps.with(leaf, event.payload(), true);
@@ -360,20 +365,20 @@ public final class ExportVerifier {
       progress.onEvent(leaf, expected);
       return leaf.time();
     } catch (IllegalArgumentException e) {
-      throw new ForgedException("event " + index + ": " + e.getMessage());
+      throw new VerificationException("event " + index + ": " + e.getMessage());
     }
   }
 
   /** Describes how an event was tampered with, as far as the following line reveals it. */
   private String describeMismatch(long index, Line found, Hash expected)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     if (found == None.END) {
       return "events %d to %d were removed".formatted(index, checkpoint.size());
     }
     boolean expectedComesNext =
         in.next() instanceof Event next && Hash.leaf(next.leaf()).equals(expected);
     long other = found instanceof Event event ? index(event) : index;
-    if (found instanceof Other || other > index) {
+    if (found instanceof JsonLine || other > index) {
       return expectedComesNext
           ? "events were reordered: event %d is before event %d".formatted(other, index)
           : "event " + index + " was removed";
@@ -396,7 +401,7 @@ public final class ExportVerifier {
    * of the other. Does not verify them.
    */
   public static OptionalLong firstDifference(InputStream one, InputStream other)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     ExportVerifier left = new ExportVerifier(one);
     ExportVerifier right = new ExportVerifier(other);
     long after = Math.max(left.start.archivedIndex(), right.start.archivedIndex());
@@ -416,7 +421,7 @@ public final class ExportVerifier {
     }
   }
 
-  private void skipTo(long index) throws IOException, ForgedException {
+  private void skipTo(long index) throws IOException, VerificationException {
     long read = start.archivedIndex();
     while (read < index && in.nextEvent() != null) {
       read++;

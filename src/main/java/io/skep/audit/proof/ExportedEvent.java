@@ -17,10 +17,10 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
    * range. Does not verify them, but throws for a damaged file or a malformed event.
    */
   public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     ExportReader in = new ExportReader(file);
     for (ExportReader.Line line = in.next(); line != ExportReader.None.END; line = in.next()) {
-      if ((line instanceof ExportReader.Kept kept ? kept.event() : line)
+      if ((line instanceof ExportReader.RepeatedEvent kept ? kept.event() : line)
           instanceof ExportReader.Event next) {
         // the Merkle tree leaf holds the metadata
         reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));

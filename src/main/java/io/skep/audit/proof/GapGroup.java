@@ -25,7 +25,7 @@ final class GapGroup {
 
   /** Throws unless the {@linkplain ExportLines#gaps signed list} matches the actual gaps. */
   void requireSigned(String signedList, Hash root, List<VerifierKey> signers)
-      throws ForgedException {
+      throws VerificationException {
     BitSet differing = parseSignedList(signedList, root, signers);
     differing.xor(emptied);
     int first = differing.nextSetBit(0);
@@ -33,14 +33,14 @@ final class GapGroup {
       throw listChanged();
     }
     if (first >= 0) {
-      throw new ForgedException(
+      throw new VerificationException(
           "event %d was %s after the file was signed"
               .formatted(indexes.get(first), emptied.get(first) ? "blanked" : "filled in"));
     }
   }
 
   private BitSet parseSignedList(String signedList, Hash root, List<VerifierKey> signers)
-      throws ForgedException {
+      throws VerificationException {
     if (signedList.isEmpty()) {
       return new BitSet();
     }
@@ -57,7 +57,8 @@ final class GapGroup {
     }
   }
 
-  private ForgedException listChanged() {
-    return new ForgedException("the list of events without content was changed (" + name + ")");
+  private VerificationException listChanged() {
+    return new VerificationException(
+        "the list of events without content was changed (" + name + ")");
   }
 }

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param events how many events of services, tasks and other objects have no content
  * @param lastIndex the highest index of such an event, even if it is outside a file's range
  * @param lastEmptiedRemoval the index of the last retention event that itself has no content
- * @param refusals how many refused commands have no content; no event records their removal
+ * @param refusedCommands how many refused commands have no content; no event records their removal
  * @param removal the newest retention event
  */
 public record Gaps(
-    long events, long lastIndex, long lastEmptiedRemoval, long refusals, Removal removal) {
+    long events, long lastIndex, long lastEmptiedRemoval, long refusedCommands, Removal removal) {
   public static final Gaps NONE = new Gaps(0, 0, 0, 0, new Removal(0, 0, 0));
 
   private static final String RETENTION_ENTITY = EntityKind.HISTORY.persistenceId("swarm");
@@ -33,11 +33,11 @@ public record Gaps(
    * Returns these gaps updated with one more event, whose content must already be verified.
    *
    * @param isCounted false for an event from outside a file's range, which another file counts
-   * @throws ForgedException if the event has no content, but is of a kind that retention never
-   *     empties
+   * @throws VerificationException if the event has no content, but is of a kind that retention
+   *     never empties
    */
   Gaps with(EventRecord event, byte @Nullable [] payload, boolean isCounted)
-      throws ForgedException {
+      throws VerificationException {
     long index = event.index();
     int increment = isCounted ? 1 : 0;
     if (event.entity().equals(RETENTION_ENTITY)) {
@@ -54,7 +54,7 @@ public record Gaps(
           plus(new Gaps(increment, index, 0, 0, NONE.removal));
       case REFUSAL -> plus(new Gaps(0, 0, 0, increment, NONE.removal));
       case SWARM, NODE, SUBSCRIPTION, MOVE, ACCESS, EXEC, HISTORY, TERM ->
-          throw new ForgedException(
+          throw new VerificationException(
               "event %d was blanked: the retention never removes the content of %s"
                   .formatted(index, event.manifest()));
     };
@@ -74,29 +74,29 @@ public record Gaps(
         events + other.events,
         Math.max(lastIndex, other.lastIndex),
         Math.max(lastEmptiedRemoval, other.lastEmptiedRemoval),
-        refusals + other.refusals,
+        refusedCommands + other.refusedCommands,
         removal.index() >= other.removal.index() ? removal : other.removal);
   }
 
   /** Keeps only the retention event; for files whose gaps a trusted key has signed. */
-  public Gaps withoutGaps() {
+  public Gaps withCountsCleared() {
     return new Gaps(0, 0, 0, 0, removal);
   }
 
   /** Throws unless the newest retention event accounts for all gaps other than refusals. */
-  public void requireRecorded() throws ForgedException {
+  public void requireRecorded() throws VerificationException {
     if (lastEmptiedRemoval > 0 && lastEmptiedRemoval >= removal.index()) {
-      throw new ForgedException(
+      throw new VerificationException(
           "event "
               + lastEmptiedRemoval
               + " was blanked: the newest record of the retention keeps its content");
     }
     if (lastIndex > removal.horizon()) {
-      throw new ForgedException(
+      throw new VerificationException(
           "event " + lastIndex + " was blanked: no record of the retention accounts for it");
     }
     if (events > removal.events()) {
-      throw new ForgedException(
+      throw new VerificationException(
           "events up to %d were blanked: %d have no content, but the retention has removed that of %d"
               .formatted(lastIndex, events, removal.events()));
     }

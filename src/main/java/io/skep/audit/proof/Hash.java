@@ -56,7 +56,7 @@ public final class Hash {
     return new Hash(digest.digest(entry));
   }
 
-  public static Hash node(Hash left, Hash right) {
+  public static Hash ofChildren(Hash left, Hash right) {
     MessageDigest digest = Sha256.newDigest();
     digest.update(NODE_PREFIX);
     digest.update(left.bytes);

@@ -73,7 +73,7 @@ public final class MerkleProof {
       return hashes.hash(height, start >> height);
     }
     long middle = start + splitPoint(size);
-    return Hash.node(root(start, middle), root(middle, end));
+    return Hash.ofChildren(root(start, middle), root(middle, end));
   }
 
   /** Returns k of the RFC: the largest power of two that is smaller than the size. */

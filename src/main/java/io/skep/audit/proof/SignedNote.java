@@ -53,15 +53,15 @@ public record SignedNote(String text, List<Line> signatures) {
   /**
    * Returns the given keys that have signed the text. Signatures of other keys are ignored.
    *
-   * @throws ForgedException if a signature names one of the given keys but does not verify
+   * @throws VerificationException if a signature names one of the given keys but does not verify
    */
-  public List<VerifierKey> signedBy(Collection<VerifierKey> keys) throws ForgedException {
+  public List<VerifierKey> signedBy(Collection<VerifierKey> keys) throws VerificationException {
     List<VerifierKey> signers = new ArrayList<>();
     for (VerifierKey key : keys) {
       for (Line line : signatures) {
         if (line.name().equals(key.name()) && line.id() == key.id()) {
           if (!key.verifies(text, line.signature())) {
-            throw new ForgedException("the signature is not one of " + key);
+            throw new VerificationException("the signature is not one of " + key);
           }
           signers.add(key);
         }

@@ -6,10 +6,10 @@ import java.util.List;
 @FunctionalInterface
 public interface RecordDelivery {
   /** Some of the records may not be in the event log, so all must be sent again. */
-  final class Undelivered extends RuntimeException {
+  final class DeliveryException extends RuntimeException {
     private final boolean awaitsUpgrade;
 
-    public Undelivered(String reason, boolean awaitsUpgrade) {
+    public DeliveryException(String reason, boolean awaitsUpgrade) {
       super(reason);
       this.awaitsUpgrade = awaitsUpgrade;
     }
@@ -20,6 +20,6 @@ public interface RecordDelivery {
     }
   }
 
-  /** Returns once all records are in the event log, or throws {@link Undelivered}. */
+  /** Returns once all records are in the event log, or throws {@link DeliveryException}. */
   void send(List<RequestRecord> records) throws InterruptedException;
 }

@@ -1,6 +1,6 @@
 package io.skep.audit.record;
 
-import io.skep.audit.record.RecordDelivery.Undelivered;
+import io.skep.audit.record.RecordDelivery.DeliveryException;
 import io.skep.model.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class RequestLog implements AutoCloseable {
   private @Nullable Thread sender;
   private boolean flushScheduled;
   private boolean closed;
-  private @Nullable Undelivered failure;
+  private @Nullable DeliveryException failure;
   private Instant failingSince = Instant.MAX;
   private long attemptsBegun;
   private long lastFailedAttempt;
@@ -162,8 +162,10 @@ public final class RequestLog implements AutoCloseable {
           delivery.send(batch.records());
           onSent(batch);
         } catch (RuntimeException e) {
-          Undelivered why =
-              e instanceof Undelivered known ? known : new Undelivered(e.toString(), false);
+          DeliveryException why =
+              e instanceof DeliveryException known
+                  ? known
+                  : new DeliveryException(e.toString(), false);
           onFailure(why);
           var _ =
               retryNow.tryAcquire(
@@ -197,7 +199,7 @@ public final class RequestLog implements AutoCloseable {
     notifyAll();
   }
 
-  private synchronized void onFailure(Undelivered why) {
+  private synchronized void onFailure(DeliveryException why) {
     if (failure == null || failure.isAwaitingUpgrade()) {
       failingSince = clock.instant();
     }

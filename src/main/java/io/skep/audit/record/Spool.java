@@ -39,7 +39,7 @@ final class Spool {
 
   private final Path file;
   private final long maxBytes;
-  private final SequencedMap<String, RequestRecord> open = new LinkedHashMap<>();
+  private final SequencedMap<String, RequestRecord> inProgress = new LinkedHashMap<>();
   private final SequencedMap<String, RequestRecord> ended = new LinkedHashMap<>();
   private final Map<String, Integer> sizes = new HashMap<>();
   private long bytes;
@@ -58,8 +58,8 @@ final class Spool {
         new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
             .lines()
             .forEach(this::replayLine);
-        ended.putAll(open);
-        open.clear();
+        ended.putAll(inProgress);
+        inProgress.clear();
         rewrite();
       } catch (IOException e) {
         onIoError(e);
@@ -134,15 +134,15 @@ final class Spool {
 
   private void apply(Line line, int size) {
     if (line.begun() != null) {
-      open.put(line.begun().id(), line.begun());
+      inProgress.put(line.begun().id(), line.begun());
       resize(line.begun().id(), size);
     } else if (line.ended() != null) {
-      open.remove(line.ended().id());
+      inProgress.remove(line.ended().id());
       ended.put(line.ended().id(), line.ended());
       resize(line.ended().id(), size);
     } else if (line.gone() != null) {
       for (String id : line.gone()) {
-        open.remove(id);
+        inProgress.remove(id);
         ended.remove(id);
         resize(id, 0);
         sizes.remove(id);
@@ -177,7 +177,7 @@ final class Spool {
   private void rewrite() throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     ended.values().forEach(each -> all.writeBytes(encode(new Line(null, each, null))));
-    open.values().forEach(each -> all.writeBytes(encode(new Line(each, null, null))));
+    inProgress.values().forEach(each -> all.writeBytes(encode(new Line(each, null, null))));
     if (all.size() == 0) {
       Files.deleteIfExists(file);
     } else if (Files.isDirectory(Directories.parent(file))) {

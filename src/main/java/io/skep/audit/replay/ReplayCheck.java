@@ -40,7 +40,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
 
   private final EventHistory history;
   private final ViewCheckpoints checkpoints;
-  private final LongFunction<Optional<ViewDigest>> leader;
+  private final LongFunction<Optional<ViewDigest>> leaderDigests;
   private final ExecutorService worker =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("skep-replay").factory());
   private final AtomicBoolean running = new AtomicBoolean();
@@ -51,23 +51,27 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
    * The results since this manager started.
    *
    * @param compared how many of the checks included a comparison with the leader
-   * @param taken the duration of all checks, without pauses
+   * @param busyTime the duration of all checks, without pauses
    * @param difference describes the first difference found; empty if there was none
    */
   public record Status(
-      long checks, long compared, long events, Duration taken, Optional<String> difference) {}
+      long checks,
+      long compared,
+      long replayedEvents,
+      Duration busyTime,
+      Optional<String> difference) {}
 
   /**
    * Creates the check. Nothing runs until the next checkpoint is written.
    *
-   * @param leader returns the digest of the leader's view at an event index; empty if this manager
-   *     leads, or if the leader does not respond. May block.
+   * @param leaderDigests returns the digest of the leader's view at an event index; empty if this
+   *     manager leads, or if the leader does not respond. May block.
    */
   public ReplayCheck(
-      EventLog log, ViewCheckpoints checkpoints, LongFunction<Optional<ViewDigest>> leader) {
+      EventLog log, ViewCheckpoints checkpoints, LongFunction<Optional<ViewDigest>> leaderDigests) {
     this.history = new EventHistory(log);
     this.checkpoints = checkpoints;
-    this.leader = leader;
+    this.leaderDigests = leaderDigests;
   }
 
   public Status status() {
@@ -75,7 +79,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
   }
 
   @Override
-  public void written(long previousIndex, SwarmView view) {
+  public void onCheckpoint(long previousIndex, SwarmView view) {
     if (System.nanoTime() - notBefore >= 0
         && !worker.isShutdown()
         && running.compareAndSet(false, true)) {
@@ -106,7 +110,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
     while (replayed.index() < view.index()) {
       long startNanos = System.nanoTime();
       List<LoggedEvent> page =
-          history.after(replayed.index(), PAGE_SIZE).stream()
+          history.eventsAfter(replayed.index(), PAGE_SIZE).stream()
               .filter(event -> event.index() <= view.index())
               .toList();
       if (page.isEmpty()) {
@@ -121,7 +125,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
       return; // History retention has removed some of the events.
     }
     boolean same = replayed.equals(view);
-    Optional<ViewDigest> leaderDigest = same ? leader.apply(view.index()) : Optional.empty();
+    Optional<ViewDigest> leaderDigest = same ? leaderDigests.apply(view.index()) : Optional.empty();
     Optional<String> difference =
         same
             ? leaderDigest.flatMap(digest -> compareWithLeader(view, digest))
@@ -132,8 +136,8 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
         new Status(
             last.checks() + 1,
             last.compared() + (leaderDigest.isPresent() ? 1 : 0),
-            last.events() + view.index() - previousIndex,
-            last.taken().plusNanos(busyNanos),
+            last.replayedEvents() + view.index() - previousIndex,
+            last.busyTime().plusNanos(busyNanos),
             last.difference().or(() -> difference));
   }
 
@@ -153,8 +157,8 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
         .formatted(previousIndex + 1, view.index(), parts, changes);
   }
 
-  private static Optional<String> compareWithLeader(SwarmView view, ViewDigest leader) {
-    String parts = differingParts(ViewDigest.of(view), leader);
+  private static Optional<String> compareWithLeader(SwarmView view, ViewDigest leaderDigests) {
+    String parts = differingParts(ViewDigest.of(view), leaderDigests);
     return parts.isEmpty()
         ? Optional.empty()
         : Optional.of(

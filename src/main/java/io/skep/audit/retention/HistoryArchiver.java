@@ -83,9 +83,11 @@ public final class HistoryArchiver {
    *
    * @param tree the Merkle tree over the events
    * @param dataDir the data directory, which must not contain the archive
-   * @param hasTrail whether the audit trail reads the log, like a subscriber at an unknown position
+   * @param hasAuditTrail whether the audit trail reads the log, like a subscriber at an unknown
+   *     position
    */
-  public record LocalContext(CompletionStage<EventTree> tree, Path dataDir, boolean hasTrail) {}
+  public record LocalContext(
+      CompletionStage<EventTree> tree, Path dataDir, boolean hasAuditTrail) {}
 
   public HistoryArchiver(
       SwarmJournal journal,
@@ -155,7 +157,10 @@ public final class HistoryArchiver {
     requireOutsideDataDir(archive.directory());
     archive.claim(owner, previous.filter(it -> it.archived().owner().equals(owner)).isPresent());
     Piece piece = lastWritten;
-    long last = piece != null && piece.first() == from + 1 ? piece.last() : dueIndex(current, from);
+    long last =
+        piece != null && piece.firstIndex() == from + 1
+            ? piece.lastIndex()
+            : dueIndex(current, from);
     if (last <= from) {
       return false;
     }
@@ -182,8 +187,7 @@ public final class HistoryArchiver {
    */
   private static String owner(SwarmView current) {
     Versioned<Cluster> cluster = Objects.requireNonNull(current.cluster());
-    return cluster.value().id()
-        + (current.separatedAfter() == 0 ? "" : "-" + current.separatedAfter());
+    return cluster.value().id() + (current.forkIndex() == 0 ? "" : "-" + current.forkIndex());
   }
 
   private void requireOutsideDataDir(Path directory) throws IOException {
@@ -207,8 +211,8 @@ public final class HistoryArchiver {
             lastAllowedIndex(current, time));
     return Math.max(
         settings
-            .liveBytes()
-            .map(limit -> next.endBySize(journal.bytes().orElse(0), limit))
+            .archiveThreshold()
+            .map(limit -> next.endBySize(journal.storedBytes().orElse(0), limit))
             .orElse(from),
         settings
             .age()
@@ -226,7 +230,7 @@ public final class HistoryArchiver {
    */
   private long lastAllowedIndex(SwarmView current, Instant time) {
     long lastRead =
-        local.hasTrail()
+        local.hasAuditTrail()
             ? 0
             : current.shared().subscriptions().values().stream()
                 .mapToLong(each -> each.value().progress().cursor())
@@ -238,7 +242,7 @@ public final class HistoryArchiver {
   }
 
   private long lastIndexAt(Instant time, SwarmView current) {
-    return EventTimes.lastIndexAt(after -> history.after(after, 1), current.index(), time);
+    return EventTimes.lastIndexAt(after -> history.eventsAfter(after, 1), current.index(), time);
   }
 
   private SignedTree signedTree() {
@@ -254,7 +258,7 @@ public final class HistoryArchiver {
   private ArchivedState verifiedState(SignedTree tree, long last, Optional<ArchiveRecord> previous)
       throws IOException {
     SwarmView pastView =
-        view.at(last, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+        view.at(last, after -> throttle.runThenPause(() -> history.eventsAfter(after, PAGE_SIZE)));
     // isAhead: the view was computed from incomplete events.
     if (pastView.index() != last || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + last + " is not known yet");
@@ -265,7 +269,7 @@ public final class HistoryArchiver {
         log.lastArchivedIndex(),
         last,
         event -> DestroyedKeys.canDestroyKey(event.persistenceId()),
-        event -> DestroyedKeys.ownersAfter(event).forEach(destroyed::add));
+        event -> DestroyedKeys.removedObjects(event).forEach(destroyed::add));
     ArchivedState state =
         new ArchivedState(
             pastView, Base64.getEncoder().encodeToString(tree.rightEdge()), List.copyOf(destroyed));

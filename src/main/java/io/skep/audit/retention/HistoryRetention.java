@@ -101,7 +101,7 @@ public final class HistoryRetention {
   /** Erases the removable events, and the events that recorded earlier horizons. */
   private void finishRemoval(Removable removable, HistoryRemoved removed) {
     emptyObjects(removable.gone(), removed.index());
-    removable.replaced().forEach(this::emptyEvents);
+    removable.superseded().forEach(this::emptyEvents);
     long newest = log.readEntity(HORIZON_ENTITY).getLast().index();
     journal.removePayloads(HORIZON_ENTITY, newest - 1).toCompletableFuture().join();
   }
@@ -116,7 +116,7 @@ public final class HistoryRetention {
     }
     SwarmView pastView = viewAt(next);
     Removable removable = findRemovable(from, pastView);
-    if (removable.gone().isEmpty() && removable.replaced().isEmpty()) {
+    if (removable.gone().isEmpty() && removable.superseded().isEmpty()) {
       searchedIndex = next;
       return true;
     }
@@ -143,7 +143,7 @@ public final class HistoryRetention {
   private long dueIndex(long from) {
     Instant now = clock.instant();
     long last = view.current().index();
-    Optional<Duration> age = settings.age().map(this::atLeastIdempotencyTtl);
+    Optional<Duration> age = settings.age().map(this::raiseToIdempotencyTtl);
     long lastExpired = age.map(limit -> lastIndexAt(now.minus(limit), last)).orElse(0L);
     boolean overdue =
         age.isPresent()
@@ -160,17 +160,17 @@ public final class HistoryRetention {
         : 0;
   }
 
-  private Duration atLeastIdempotencyTtl(Duration age) {
+  private Duration raiseToIdempotencyTtl(Duration age) {
     return age.compareTo(settings.idempotencyTtl()) < 0 ? settings.idempotencyTtl() : age;
   }
 
   private long lastIndexAt(Instant time, long last) {
-    return EventTimes.lastIndexAt(after -> history.after(after, 1), last, time);
+    return EventTimes.lastIndexAt(after -> history.eventsAfter(after, 1), last, time);
   }
 
   private SwarmView viewAt(long index) {
     SwarmView pastView =
-        view.at(index, after -> throttle.runThenPause(() -> history.after(after, PAGE_SIZE)));
+        view.at(index, after -> throttle.runThenPause(() -> history.eventsAfter(after, PAGE_SIZE)));
     // A view that lies before the horizon (isAhead) may lack objects whose events are erased.
     if (pastView.index() != index || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + index + " is not known yet");
@@ -182,13 +182,13 @@ public final class HistoryRetention {
    * The events that a new horizon erases.
    *
    * @param gone the persistence IDs of removed objects, which lose all their events
-   * @param replaced the indexes of superseded updates, by the persistence ID of their service
+   * @param superseded the indexes of superseded updates, by the persistence ID of their service
    */
-  private record Removable(Set<String> gone, Map<String, List<Long>> replaced) {}
+  private record Removable(Set<String> gone, Map<String, List<Long>> superseded) {}
 
   /** Finds the removable events after index {@code from}, up to the index of the view. */
   private Removable findRemovable(long from, SwarmView pastView) {
-    SupersededUpdates replaced = new SupersededUpdates(log);
+    SupersededUpdates superseded = new SupersededUpdates(log);
     Set<String> gone = new LinkedHashSet<>();
     long position = from;
     while (position < pastView.index()) {
@@ -200,7 +200,7 @@ public final class HistoryRetention {
         boolean isService = EntityKind.of(id) == EntityKind.SERVICE;
         if (!pastView.isGone(id)) {
           if (isService) {
-            replaced.add(event);
+            superseded.add(event);
           }
         } else if (isService || !event.isEmptied()) {
           gone.add(id); // A service takes several writes to erase, so it may be only partly erased.
@@ -209,15 +209,15 @@ public final class HistoryRetention {
       throttle.pause(startNanos);
       position = page.getLast().index();
     }
-    return new Removable(gone, replaced.indexesByService());
+    return new Removable(gone, superseded.indexesByService());
   }
 
   private long count(Removable removable, long until) {
-    long events = removable.replaced().values().stream().mapToLong(List::size).sum();
+    long total = removable.superseded().values().stream().mapToLong(List::size).sum();
     for (String id : removable.gone()) {
-      events += throttle.runThenPause(() -> countEmptiable(id, until));
+      total += throttle.runThenPause(() -> countEmptiable(id, until));
     }
-    return events;
+    return total;
   }
 
   /**

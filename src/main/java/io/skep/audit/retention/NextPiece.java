@@ -28,8 +28,10 @@ record NextPiece(long from, long last, long overhead, long firstRestorable, long
   }
 
   /** Returns the piece's last index under an age limit; {@link #from} if none is due. */
-  long endByAge(long lastExpired, boolean overdue) {
-    return overdue || lastExpired - from >= TARGET_EVENTS ? alignEnd(lastExpired) : from;
+  long endByAge(long lastExpiredIndex, boolean isFarOverLimit) {
+    return isFarOverLimit || lastExpiredIndex - from >= TARGET_EVENTS
+        ? alignEnd(lastExpiredIndex)
+        : from;
   }
 
   /** The smallest end index that gives a piece twice as many new events as its overhead. */

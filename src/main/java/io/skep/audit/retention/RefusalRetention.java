@@ -64,7 +64,7 @@ final class RefusalRetention {
   }
 
   private void removeDue() {
-    Instant cutoff = settings.refusedAge().map(clock.instant()::minus).orElse(Instant.MIN);
+    Instant cutoff = settings.maxRefusalAge().map(clock.instant()::minus).orElse(Instant.MIN);
     while (isDue(cutoff)) {
       long startNanos = System.nanoTime();
       List<CompletableFuture<?>> written = new ArrayList<>();
@@ -81,7 +81,7 @@ final class RefusalRetention {
   }
 
   private boolean isDue(Instant cutoff) {
-    return retained.size() > settings.refusedCount()
+    return retained.size() > settings.maxRefusals()
         || (!retained.isEmpty()
             && log.get(retained.element())
                 .map(event -> event.writtenAt().isBefore(cutoff))

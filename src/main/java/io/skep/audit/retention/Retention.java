@@ -5,7 +5,7 @@ import io.skep.audit.archive.ArchiveWriter;
 import io.skep.audit.archive.Piece;
 import io.skep.audit.eventtree.TreeUnavailableException;
 import io.skep.command.Commands;
-import io.skep.command.admission.FormatRules;
+import io.skep.command.admission.StorageFormatRules;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;
 import io.skep.model.Feature;
@@ -65,9 +65,11 @@ public final class Retention {
     this.view = view;
     this.cancelled = cancelled;
     this.history =
-        new HistoryRetention(journal, view, settings, commands::history, clock, this::pause);
+        new HistoryRetention(
+            journal, view, settings, commands::recordRetention, clock, this::pause);
     this.archiver =
-        new HistoryArchiver(journal, view, settings, local, commands::history, clock, this::pause);
+        new HistoryArchiver(
+            journal, view, settings, local, commands::recordRetention, clock, this::pause);
     this.settings = settings;
     this.canArchive = journal.canArchive();
     this.refusals = new RefusalRetention(journal, settings, clock, this::pause);
@@ -84,7 +86,7 @@ public final class Retention {
   }
 
   private Optional<String> attempt() {
-    if (FormatRules.keepsFirstFormat(view.current())) {
+    if (StorageFormatRules.staysDowngradable(view.current())) {
       return Optional.empty();
     }
     try {
@@ -110,8 +112,8 @@ public final class Retention {
           BLOCKED_PREFIX
               + "the events are in Cassandra (expected: no skep.retention.archive, or the built-in journal)");
     }
-    if (!view.current().allows(Feature.ARCHIVE)) {
-      return Optional.of(BLOCKED_PREFIX + Feature.ARCHIVE.refusal().message());
+    if (!view.current().supports(Feature.ARCHIVE)) {
+      return Optional.of(BLOCKED_PREFIX + Feature.ARCHIVE.unsupportedRejection().message());
     }
     while (archiver.archiveNextPiece(archive)) {
       nextListing = System.nanoTime();
@@ -126,7 +128,7 @@ public final class Retention {
    */
   private Optional<String> findGap(Path directory) throws IOException {
     Archive archive = Archive.open(directory, List.of());
-    Optional<Piece> empty = archive.firstEmpty();
+    Optional<Piece> empty = archive.firstEmptyPiece();
     if (empty.isPresent()) {
       return Optional.of(
           "%s in %s has 0 bytes (expected: put a copy back; if there is none, move it and the earlier pieces to another directory)"

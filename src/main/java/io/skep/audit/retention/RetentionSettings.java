@@ -11,8 +11,8 @@ import java.util.Optional;
  *
  * @param age the age at which events of removed objects lose their content; empty for never
  * @param bytes the log size above which the oldest events lose their content; empty for no limit
- * @param refusedAge like {@code age}, for refused commands
- * @param refusedCount how many refused commands keep their content
+ * @param maxRefusalAge like {@code age}, for refused commands
+ * @param maxRefusals how many refused commands keep their content
  * @param idempotencyTtl how long idempotency keys are remembered; no younger event is removed
  * @param archive where old events go instead of losing their content; empty for no archive
  * @param archiveOff whether the archive is explicitly {@code off}, not just unset
@@ -20,29 +20,29 @@ import java.util.Optional;
 public record RetentionSettings(
     Optional<Duration> age,
     Optional<Long> bytes,
-    Optional<Duration> refusedAge,
-    int refusedCount,
+    Optional<Duration> maxRefusalAge,
+    int maxRefusals,
     Duration idempotencyTtl,
     Optional<ArchiveWriter> archive,
     boolean archiveOff) {
   private static final String OFF = "off";
 
   /** The log size limit if only an archive is configured; nearly a million events. */
-  private static final long DEFAULT_LIVE_BYTES = 256 << 20;
+  private static final long DEFAULT_MAX_BYTES = 256 << 20;
 
   public RetentionSettings(
       Optional<Duration> age,
       Optional<Long> bytes,
-      Optional<Duration> refusedAge,
-      int refusedCount,
+      Optional<Duration> maxRefusalAge,
+      int maxRefusals,
       Duration idempotencyTtl) {
-    this(age, bytes, refusedAge, refusedCount, idempotencyTtl, Optional.empty(), false);
+    this(age, bytes, maxRefusalAge, maxRefusals, idempotencyTtl, Optional.empty(), false);
   }
 
   /** Returns the log size above which events move to the archive; empty for no size limit. */
-  public Optional<Long> liveBytes() {
+  public Optional<Long> archiveThreshold() {
     return archive.flatMap(
-        _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(DEFAULT_LIVE_BYTES));
+        _ -> bytes.isPresent() || age.isPresent() ? bytes : Optional.of(DEFAULT_MAX_BYTES));
   }
 
   public static RetentionSettings of(Config skep) {

@@ -8,7 +8,7 @@ import io.skep.entity.task.TaskEvent;
 import io.skep.journal.EventLog;
 import io.skep.journal.StoredEvent;
 import io.skep.model.EntityKind;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -45,7 +45,7 @@ public record LogGrowth(
     long last = log.lastIndex();
     EventHistory history = new EventHistory(log);
     long lastBeforeWindow =
-        EventTimes.lastIndexAt(after -> history.after(after, 1), last, now.minus(MAX_WINDOW));
+        EventTimes.lastIndexAt(after -> history.eventsAfter(after, 1), last, now.minus(MAX_WINDOW));
     long from = Math.max(lastBeforeWindow, log.lastArchivedIndex());
     Optional<StoredEvent> first = log.get(from + 1);
     if (from >= last || first.isEmpty()) {
@@ -101,7 +101,7 @@ public record LogGrowth(
         .map(
             first ->
                 switch (LoggedEvents.of(first).recorded().event()) {
-                  case TaskEvent.TaskCreated task -> OneOff.ownerName(task.serviceName());
+                  case TaskEvent.TaskCreated task -> OneOffNames.originName(task.serviceName());
                   case ServiceEvent.ServiceCreated service -> service.spec().name();
                   default -> null;
                 });

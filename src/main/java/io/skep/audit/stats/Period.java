@@ -90,6 +90,6 @@ public record Period(Instant start, Instant end) {
   }
 
   private static long lastIndexAt(EventHistory history, long last, Instant time) {
-    return EventTimes.lastIndexAt(after -> history.after(after, 1), last, time);
+    return EventTimes.lastIndexAt(after -> history.eventsAfter(after, 1), last, time);
   }
 }

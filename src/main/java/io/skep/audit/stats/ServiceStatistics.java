@@ -194,9 +194,9 @@ public final class ServiceStatistics {
         service.setSpec(updated.spec());
         service.onUpdateStatus(null, time);
       }
-      case ServiceEvent.ServiceRolledBack back -> {
-        service.setSpec(back.spec());
-        service.onUpdateStatus(back.status(), time);
+      case ServiceEvent.ServiceRolledBack rolledBack -> {
+        service.setSpec(rolledBack.spec());
+        service.onUpdateStatus(rolledBack.status(), time);
       }
       case ServiceEvent.CanariesPromoted promoted ->
           service.onUpdateStatus(promoted.status(), time);

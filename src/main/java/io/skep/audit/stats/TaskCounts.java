@@ -8,11 +8,11 @@ record TaskCounts(long desired, long running) {
     return desired > 0;
   }
 
-  boolean isAvailable() {
+  boolean hasRunningTask() {
     return running > 0;
   }
 
-  boolean isComplete() {
+  boolean hasAllTasks() {
     return running >= desired;
   }
 }

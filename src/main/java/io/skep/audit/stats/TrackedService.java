@@ -19,7 +19,7 @@ final class TrackedService {
   private final WeeklyTallies weeks;
   private final Map<Slot, TrackedTask> newestBySlot = new HashMap<>();
   private ServiceSpec spec;
-  private final Predicate<ServiceSpec> visible;
+  private final Predicate<ServiceSpec> visibleToClient;
   private boolean isHidden;
   private boolean removed;
   private boolean updating;
@@ -32,9 +32,9 @@ final class TrackedService {
   private long lastChangeMillis;
   private @Nullable Long failingSince;
 
-  TrackedService(ServiceSpec spec, WeeklyTallies weeks, Predicate<ServiceSpec> visible) {
-    this.visible = visible;
-    this.isHidden = !visible.test(spec);
+  TrackedService(ServiceSpec spec, WeeklyTallies weeks, Predicate<ServiceSpec> visibleToClient) {
+    this.visibleToClient = visibleToClient;
+    this.isHidden = !visibleToClient.test(spec);
     this.name = String.valueOf(spec.name());
     this.spec = spec;
     this.weeks = weeks;
@@ -42,7 +42,7 @@ final class TrackedService {
 
   void setSpec(ServiceSpec spec) {
     this.spec = spec;
-    isHidden = !visible.test(spec);
+    isHidden = !visibleToClient.test(spec);
   }
 
   void markRemoved() {
@@ -91,15 +91,15 @@ final class TrackedService {
    * Adds the time since the last change to the weekly sums if the task counts have changed, and
    * tracks failure and recovery. {@code time} is in epoch milliseconds.
    */
-  void onCountsChanged(long time, boolean failure) {
+  void onCountsChanged(long time, boolean causedByFailure) {
     TaskCounts next = new TaskCounts(desiredTasks(), running);
     if (!next.equals(taskCounts)) {
       weeks.addTime(name, taskCounts, lastChangeMillis, time);
       taskCounts = next;
       lastChangeMillis = time;
     }
-    if (!taskCounts.isComplete()) {
-      failingSince = failingSince == null && failure ? Long.valueOf(time) : failingSince;
+    if (!taskCounts.hasAllTasks()) {
+      failingSince = failingSince == null && causedByFailure ? Long.valueOf(time) : failingSince;
     } else {
       markRecovered(time);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class WeekTally {
   long desiredMillis; // while at least one task should run
   long availableMillis; // the part of that time in which at least one ran
-  long completeMillis;
+  long allTasksMillis;
   long restarts;
   long updates;
   long failedUpdates;
@@ -27,7 +27,7 @@ final class WeekTally {
         monday,
         Duration.ofMillis(Math.max(0, desiredMillis)),
         Duration.ofMillis(Math.clamp(availableMillis, 0, Math.max(0, desiredMillis))),
-        Duration.ofMillis(Math.clamp(completeMillis, 0, Math.max(0, desiredMillis))),
+        Duration.ofMillis(Math.clamp(allTasksMillis, 0, Math.max(0, desiredMillis))),
         restarts,
         updates,
         failedUpdates,

@@ -58,8 +58,8 @@ final class WeeklyTallies {
       long time = from < to ? millisOutsideGaps(first, next) : -millisOutsideGaps(first, next);
       WeekTally tally = tallyAt(service, first);
       tally.desiredMillis += time;
-      tally.availableMillis += counts.isAvailable() ? time : 0;
-      tally.completeMillis += counts.isComplete() ? time : 0;
+      tally.availableMillis += counts.hasRunningTask() ? time : 0;
+      tally.allTasksMillis += counts.hasAllTasks() ? time : 0;
       first = next;
     }
   }

@@ -112,7 +112,8 @@ public enum EventRole {
       case CRASHED, REJECTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> true;
       case EVICTED, NODE_LOST, STOPPED -> false;
       case NOT_ENDED ->
-          status.err() != null && taskAfter(before, logged).filter(Task::lacksNode).isPresent();
+          status.err() != null
+              && taskAfter(before, logged).filter(Task::failedToSchedule).isPresent();
       case COMPLETED ->
           taskAfter(before, logged)
               .filter(Task::isWanted)

@@ -21,13 +21,14 @@ import java.util.function.BiFunction;
  *
  * @param views returns the view (the swarm's state) after an event index, given an earlier view
  * @param visibility filters and redacts events for the client
- * @param floor the index of the last event to skip, because history is incomplete up to there
+ * @param historyStart the index of the last event to skip, because history is incomplete up to
+ *     there
  */
 public record TimelineReader(
     StoredEvents log,
     BiFunction<Long, SwarmView, SwarmView> views,
     EventVisibility visibility,
-    long floor) {
+    long historyStart) {
   private static final int HIGHLIGHT_SCAN_EVENTS = 5_000;
   private static final int PAGE_SIZE = 500;
   private static final int ACTION_SCAN_EVENTS = 500_000;
@@ -103,7 +104,7 @@ public record TimelineReader(
   }
 
   private long scanStart(long until, int maxEvents) {
-    return Math.max(floor, until - maxEvents);
+    return Math.max(historyStart, until - maxEvents);
   }
 
   private Iterator<LoggedEvent> between(long after, long until) {
@@ -116,7 +117,7 @@ public record TimelineReader(
 
   private Entry entry(SwarmView before, LoggedEvent unredacted, int routine) {
     LoggedEvent event = visibility.redact(unredacted);
-    EventSummary summary = EventSummary.of(visibility.baselineFor(before, event), event);
+    EventSummary summary = EventSummary.of(visibility.visibleStateBefore(before, event), event);
     String subject = PlainText.shortened(summary.subject(), MAX_TEXT_CHARS);
     String what = PlainText.shortened(summary.actionAndDetail(), MAX_TEXT_CHARS);
     String owner =

@@ -11,7 +11,7 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
-import io.skep.external.http.HostTrust;
+import io.skep.external.http.HostTrustManager;
 import io.skep.journal.EventNames;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
@@ -62,7 +62,8 @@ public final class Tracing implements ViewListener, AutoCloseable {
                   BatchSpanProcessor.builder(
                           OtlpHttpSpanExporter.builder()
                               .setEndpoint(endpoint)
-                              .setSslContext(HostTrust.shared().context(), HostTrust.shared())
+                              .setSslContext(
+                                  HostTrustManager.shared().context(), HostTrustManager.shared())
                               .build())
                       .setScheduleDelay(Duration.ofSeconds(1))
                       .build())

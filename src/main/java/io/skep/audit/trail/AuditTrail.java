@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class AuditTrail {
-  private final TrailConfig config;
+  private final AuditTrailConfig config;
   private final EventLog log;
   private final LiveView view;
   private final InstantSource clock;
   private @Nullable Thread writer;
 
-  public AuditTrail(TrailConfig config, EventLog log, LiveView view, InstantSource clock) {
+  public AuditTrail(AuditTrailConfig config, EventLog log, LiveView view, InstantSource clock) {
     this.config = config;
     this.log = log;
     this.view = view;

@@ -42,7 +42,7 @@ record RowTtl(Optional<Duration> ttl, Instant maxExpiry) {
     }
     // The event may be from a manager whose clock is ahead.
     long secondsLeft =
-        Math.clamp(secondsLeft(ttl.get(), time, now), 1, TrailConfig.MAX_TTL.toSeconds());
+        Math.clamp(secondsLeft(ttl.get(), time, now), 1, AuditTrailConfig.MAX_TTL.toSeconds());
     return OptionalInt.of(
         now.plusSeconds(secondsLeft).isAfter(maxExpiry) ? NO_EXPIRY : (int) secondsLeft);
   }

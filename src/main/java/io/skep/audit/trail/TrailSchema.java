@@ -19,7 +19,7 @@ final class TrailSchema {
 
   private TrailSchema() {}
 
-  static List<String> statements(TrailConfig config) {
+  static List<String> statements(AuditTrailConfig config) {
     String keyspace = config.cassandra().keyspace();
     return CassandraSessions.statements(config.cassandra(), SCRIPT).stream()
         .filter(statement -> config.wideTables() || !WIDE_TABLE.matcher(statement).find())
@@ -28,7 +28,7 @@ final class TrailSchema {
   }
 
   /** Creates the missing tables and indexes; blocks. Skips an index that Cassandra rejects. */
-  static void create(CqlSession session, TrailConfig config) {
+  static void create(CqlSession session, AuditTrailConfig config) {
     // Otherwise the driver would reload the whole schema after each statement.
     session.setSchemaMetadataEnabled(false);
     for (String statement : statements(config)) {

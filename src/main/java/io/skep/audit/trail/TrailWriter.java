@@ -40,7 +40,7 @@ final class TrailWriter implements Runnable {
   private static final long INITIAL_BACKOFF_MILLIS = 1_000;
   private static final int MAX_BACKOFF_DOUBLINGS = 6;
 
-  private final TrailConfig config;
+  private final AuditTrailConfig config;
   private final EventLog log;
   private final EventHistory history;
   private final LiveView live;
@@ -55,7 +55,7 @@ final class TrailWriter implements Runnable {
   private record Target(TrailTables tables, long lastIndex) {}
 
   TrailWriter(
-      TrailConfig config,
+      AuditTrailConfig config,
       EventLog log,
       LiveView live,
       InstantSource clock,
@@ -148,7 +148,7 @@ final class TrailWriter implements Runnable {
    * copy, progress up to the index at which it forked belongs to the original swarm's trail.
    */
   private boolean isOfThisLog(Progress progress) {
-    return progress.index() > live.current().separatedAfter()
+    return progress.index() > live.current().forkIndex()
         && log.get(progress.index())
             .map(event -> event.writtenAt().equals(progress.writtenAt()))
             .orElse(progress.index() <= log.lastArchivedIndex());
@@ -164,7 +164,7 @@ final class TrailWriter implements Runnable {
         throw new InterruptedException();
       }
       long startNanos = System.nanoTime();
-      List<LoggedEvent> page = history.after(view.index(), PAGE_SIZE);
+      List<LoggedEvent> page = history.eventsAfter(view.index(), PAGE_SIZE);
       view = write(targets, requests, view, page);
       onSuccess(view.index());
       SwarmView newest = live.current();
@@ -191,7 +191,7 @@ final class TrailWriter implements Runnable {
       if (!rowTtl.isExpired(time, now) && !(event.recorded().event() instanceof EmptiedEvent)) {
         TrailRow row = TrailRow.of(view, event, request);
         OptionalInt ttl = rowTtl.seconds(time, now);
-        tablesWithout(targets, event.index()).stream()
+        tablesLacking(targets, event.index()).stream()
             .flatMap(tables -> tables.write(row, ttl))
             .map(CompletionStage::toCompletableFuture)
             .forEach(written::add);
@@ -200,22 +200,22 @@ final class TrailWriter implements Runnable {
     }
     await(CompletableFuture.allOf(written.toArray(CompletableFuture[]::new)));
     StoredEvent last = log.get(view.index()).orElse(null); // null if it is in the archive
-    if (last != null && last.index() > live.current().separatedAfter()) {
-      for (TrailTables tables : tablesWithout(targets, last.index())) {
+    if (last != null && last.index() > live.current().forkIndex()) {
+      for (TrailTables tables : tablesLacking(targets, last.index())) {
         await(tables.storeProgress(new Progress(last.index(), last.writtenAt())));
       }
     }
     return view;
   }
 
-  private static List<TrailTables> tablesWithout(List<Target> targets, long index) {
+  private static List<TrailTables> tablesLacking(List<Target> targets, long index) {
     return targets.stream().filter(each -> each.lastIndex() < index).map(Target::tables).toList();
   }
 
   private void onFailure(Exception failure) {
     writing = false;
     failures++;
-    String reason = CassandraSessions.reason(failure);
+    String reason = CassandraSessions.rootMessage(failure);
     onBlocked.accept(Optional.of(config.cassandra().description() + ": " + reason));
     if (RowTtl.isExpiryTooLate(reason) && rowTtl.maxExpiry().equals(Instant.MAX)) {
       rowTtl = new RowTtl(config.ttl(), RowTtl.DEFAULT_MAX_EXPIRY);

@@ -1,7 +1,7 @@
 package io.skep.audit.undo;
 
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
@@ -37,12 +37,12 @@ public final class References {
 
   public static boolean isGone(SwarmView view, EntityKind kind, String id) {
     return kind == EntityKind.NETWORK
-        ? Endpoints.idOf(id, view.shared()) == null
+        ? Endpoints.findNetworkId(id, view.shared()) == null
         : view.isGone(kind.persistenceId(id));
   }
 
   /** Stores the past specs of the networks, secrets and configs that the service references. */
-  void remember(ServiceSpec service, Specs specsAtTheTime) {
+  void remember(ServiceSpec service, SpecLookup specsAtTheTime) {
     var _ =
         mapIds(
             service,
@@ -57,14 +57,14 @@ public final class References {
     return specs.get(id);
   }
 
-  String name(String id) {
-    return Specs.name(specs.get(id)).orElse(id);
+  String nameOrId(String id) {
+    return SpecLookup.name(specs.get(id)).orElse(id);
   }
 
   public ServiceSpec mapIds(ServiceSpec service, IdMapper mapper) {
     BinaryOperator<String> secrets = (id, name) -> mapper.of(EntityKind.SECRET, id, name);
     BinaryOperator<String> configs = (id, name) -> mapper.of(EntityKind.CONFIG, id, name);
-    UnaryOperator<String> networks = id -> mapper.of(EntityKind.NETWORK, id, name(id));
+    UnaryOperator<String> networks = id -> mapper.of(EntityKind.NETWORK, id, nameOrId(id));
     ServiceSpec spec =
         service.withPayloadIds(secrets, configs).withNetworks(mapIds(service.networks(), networks));
     TaskSpec task = spec.taskTemplate();
@@ -89,11 +89,11 @@ public final class References {
 
   /** Returns the command line that re-creates a secret or config, except for its content. */
   static String createCommand(
-      EntityKind kind, String name, @Nullable Record spec, Masking masking) {
+      EntityKind kind, String name, @Nullable Record spec, SecretMasking masking) {
     List<String> arguments = new ArrayList<>(List.of("docker", kind.toString(), "create"));
     boolean needsFile = true;
     if (spec instanceof PayloadSpec payload) {
-      Specs.labels(payload)
+      SpecLookup.labels(payload)
           .forEach(
               (key, value) ->
                   arguments.addAll(List.of("--label", key + "=" + masking.maskValue(key, value))));
@@ -102,7 +102,7 @@ public final class References {
       needsFile = !arguments.contains("--driver");
     }
     arguments.add(name);
-    return arguments.stream().map(References::quoted).collect(Collectors.joining(" "))
+    return arguments.stream().map(References::shellQuoted).collect(Collectors.joining(" "))
         + (needsFile ? " FILE" : "");
   }
 
@@ -113,7 +113,7 @@ public final class References {
     }
   }
 
-  private static String quoted(String word) {
+  private static String shellQuoted(String word) {
     return word.matches("[\\w.,=/:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -27,7 +27,7 @@ public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
     // Reuse an existing spec, because one that is equal only as JSON would replace the tasks.
     Record exact =
         Stream.of(current, old, before)
-            .filter(each -> Specs.same(each, merged))
+            .filter(each -> SpecLookup.same(each, merged))
             .findFirst()
             .orElse(merged);
     return new ServiceUndo((ServiceSpec) SpecChange.normalized(exact), merge.conflicts());
@@ -35,7 +35,7 @@ public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
 
   /** Whether only scaling or automation has changed the service since the earlier spec. */
   public static boolean isUntouched(ServiceSpec current, ServiceSpec earlier) {
-    return Specs.same(
+    return SpecLookup.same(
         current,
         new SpecChange(null, earlier.withMode(current.mode())).rebasedOnto(current).changed());
   }

@@ -76,7 +76,7 @@ record SpecChange(@Nullable Record old, Record changed) {
             .orElseGet(() -> spec.withoutLabel(RebalanceLabel.LABEL));
     TaskSpec task = withRebalanceMarker.taskTemplate();
     TaskSpec currentTask = current.taskTemplate();
-    return Schedule.isRequested(current) && task != null && currentTask != null
+    return Schedule.isSetOn(current) && task != null && currentTask != null
         ? withRebalanceMarker.withTaskTemplate(task.withForceUpdate(currentTask.forceUpdate()))
         : keepsRestart
             ? RestartLabel.carryOverRestart(withRebalanceMarker, current)

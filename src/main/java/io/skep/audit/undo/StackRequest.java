@@ -46,7 +46,7 @@ public record StackRequest(
     return (removes ? lastSpec.apply(event) : specIn(event))
         .flatMap(
             spec ->
-                Optional.ofNullable(Specs.labels(spec).get(StackSpec.NAMESPACE))
+                Optional.ofNullable(SpecLookup.labels(spec).get(StackSpec.NAMESPACE))
                     .map(
                         stack ->
                             new StackRequest(
@@ -56,7 +56,7 @@ public record StackRequest(
                                 event.index(),
                                 stack,
                                 event.kind(),
-                                Specs.name(spec).orElse(event.id()),
+                                SpecLookup.name(spec).orElse(event.id()),
                                 removes)));
   }
 
@@ -78,7 +78,7 @@ public record StackRequest(
 
   /** Whether one {@code docker stack} command can send {@code later} after this request. */
   boolean mayPrecede(StackRequest later) {
-    return phase(kind, removes) <= phase(later.kind, later.removes)
+    return sendOrder(kind, removes) <= sendOrder(later.kind, later.removes)
         && !(kind == later.kind && name.equals(later.name));
   }
 
@@ -87,7 +87,7 @@ public record StackRequest(
    * then sends networks, secrets and configs, and services. {@code rm} removes services, secrets
    * and configs, and networks.
    */
-  static int phase(EntityKind kind, boolean removes) {
+  static int sendOrder(EntityKind kind, boolean removes) {
     if (kind == EntityKind.SERVICE) {
       return removes ? 0 : 3;
     }

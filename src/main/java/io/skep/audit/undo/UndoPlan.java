@@ -3,7 +3,7 @@ package io.skep.audit.undo;
 import io.skep.audit.difference.Difference;
 import io.skep.entity.service.ServiceEvent.ServiceUpdated;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.util.List;
@@ -67,8 +67,9 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
       LongFunction<SwarmView> viewBefore,
       SwarmView current,
       SwarmView readable,
-      Masking masking) {
-    UndoPlanner planner = new UndoPlanner(new Specs(current), new Specs(readable), masking);
+      SecretMasking masking) {
+    UndoPlanner planner =
+        new UndoPlanner(new SpecLookup(current), new SpecLookup(readable), masking);
     VolumeUndo volumes = new VolumeUndo(current, readable);
     events
         .filter(event -> !isRoutineAutomation(event))
@@ -79,7 +80,7 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
               if (event.kind() == EntityKind.VOLUME) {
                 volumes.revert(event, earlier, later);
               } else {
-                planner.revert(event, new Specs(earlier), new Specs(later));
+                planner.revert(event, new SpecLookup(earlier), new SpecLookup(later));
               }
             });
     return volumes.addTo(planner.plan());

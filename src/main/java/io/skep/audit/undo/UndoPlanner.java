@@ -5,7 +5,7 @@ import io.skep.audit.difference.Differences;
 import io.skep.audit.undo.UndoPlan.Action;
 import io.skep.audit.undo.UndoPlan.Step;
 import io.skep.model.EntityKind;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Schedule;
@@ -34,31 +34,31 @@ final class UndoPlanner {
     }
   }
 
-  private final Specs current;
-  private final Specs readable;
-  private final Masking masking;
+  private final SpecLookup current;
+  private final SpecLookup readableByClient;
+  private final SecretMasking masking;
   private final References references = new References();
   private final List<String> notes = new ArrayList<>();
   private final Map<String, Target> targets = new LinkedHashMap<>();
   private final List<String> conflicts = new ArrayList<>();
 
-  UndoPlanner(Specs current, Specs readable, Masking masking) {
+  UndoPlanner(SpecLookup current, SpecLookup readableByClient, SecretMasking masking) {
     this.current = current;
-    this.readable = readable;
+    this.readableByClient = readableByClient;
     this.masking = masking;
   }
 
-  void revert(LoggedEvent event, Specs earlier, Specs later) {
+  void revert(LoggedEvent event, SpecLookup earlier, SpecLookup later) {
     EntityKind kind = event.kind();
     String id = event.id();
     Record old = earlier.spec(kind, id);
     Record changed = later.spec(kind, id);
-    if (Specs.same(old, changed)) {
+    if (SpecLookup.same(old, changed)) {
       return;
     }
     Target planned = targets.get(event.persistenceId());
-    String name = Specs.name(changed == null ? old : changed).orElse(id);
-    if (current.find(kind, id).isPresent() && readable.find(kind, id).isEmpty()) {
+    String name = SpecLookup.name(changed == null ? old : changed).orElse(id);
+    if (current.find(kind, id).isPresent() && readableByClient.find(kind, id).isEmpty()) {
       conflicts.add(kind + " " + name + " was changed since, and you may not read it");
       return;
     }
@@ -94,7 +94,7 @@ final class UndoPlanner {
     SpecChange change = original.rebasedOnto(currentSpec);
     Record old = change.old();
     if (old == null) {
-      return Specs.same(currentSpec, change.changed())
+      return SpecLookup.same(currentSpec, change.changed())
           ? Optional.of(object.with(null))
           : conflict(
               object
@@ -114,7 +114,9 @@ final class UndoPlanner {
 
   private List<Difference> differences(Record from, Record to) {
     UnaryOperator<String> networks =
-        id -> Specs.name(current.spec(EntityKind.NETWORK, id)).orElseGet(() -> references.name(id));
+        id ->
+            SpecLookup.name(current.spec(EntityKind.NETWORK, id))
+                .orElseGet(() -> references.nameOrId(id));
     return new Differences(networks, masking).between(from, to);
   }
 
@@ -158,12 +160,12 @@ final class UndoPlanner {
         : steps.stream()
             .sorted(
                 Comparator.comparingInt(
-                    step -> StackRequest.phase(step.kind(), step.action() == Action.REMOVE)))
+                    step -> StackRequest.sendOrder(step.kind(), step.action() == Action.REMOVE)))
             .toList();
   }
 
   private Optional<Step> step(Target target) {
-    Specs.VersionedSpec existing = current.find(target.kind(), target.id()).orElse(null);
+    SpecLookup.VersionedSpec existing = current.find(target.kind(), target.id()).orElse(null);
     Record desired = target.spec();
     if (desired == null) {
       return existing == null ? Optional.empty() : step(Action.REMOVE, target, 0, List.of());
@@ -171,11 +173,11 @@ final class UndoPlanner {
     if (existing == null) {
       return createStep(target, SpecChange.normalized(desired));
     }
-    if (Specs.same(existing.spec(), desired)) {
+    if (SpecLookup.same(existing.spec(), desired)) {
       return Optional.empty();
     }
     Record spec = withCurrentIds(SpecChange.normalized(desired), target);
-    return Specs.same(existing.spec(), spec)
+    return SpecLookup.same(existing.spec(), spec)
         ? Optional.empty()
         : step(
             Action.UPDATE,
@@ -187,7 +189,7 @@ final class UndoPlanner {
   private Optional<Step> createStep(Target target, Record spec) {
     Optional<String> existingId = idWithName(target.kind(), target.name());
     if (existingId.isPresent()) {
-      if (readable.find(target.kind(), existingId.get()).isPresent()) {
+      if (readableByClient.find(target.kind(), existingId.get()).isPresent()) {
         notes.add(target + " exists again, and stays as it is");
       } else {
         conflicts.add(target + " was removed, and another one has its name since");

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeUndo {
   /** A volume before the oldest and after the newest of the reverted events; null if absent. */
-  private record Span(@Nullable Volume old, @Nullable Volume changed) {}
+  private record BeforeAfter(@Nullable Volume before, @Nullable Volume after) {}
 
-  private final Map<VolumeId, Span> spans = new LinkedHashMap<>();
+  private final Map<VolumeId, BeforeAfter> changes = new LinkedHashMap<>();
   private final List<UndoPlan.Step> steps = new ArrayList<>();
   private final List<String> conflicts = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
@@ -42,10 +42,10 @@ final class VolumeUndo {
   /** Adds an event of a volume; must be called with the newest event first. */
   void revert(LoggedEvent event, SwarmView earlier, SwarmView later) {
     VolumeId id = new VolumeId(event.id());
-    spans.merge(
+    changes.merge(
         id,
-        new Span(existingVolume(earlier, id), existingVolume(later, id)),
-        (newer, older) -> new Span(older.old(), newer.changed()));
+        new BeforeAfter(existingVolume(earlier, id), existingVolume(later, id)),
+        (newer, older) -> new BeforeAfter(older.before(), newer.after()));
   }
 
   private static @Nullable Volume existingVolume(SwarmView view, VolumeId id) {
@@ -60,66 +60,71 @@ final class VolumeUndo {
   UndoPlan addTo(UndoPlan others) {
     conflicts.addAll(others.conflicts());
     notes.addAll(others.notes());
-    spans.forEach(this::plan);
+    changes.forEach(this::plan);
     others.steps().forEach(this::requireVolumes);
     steps.addAll(others.steps());
     return new UndoPlan(steps, conflicts, notes);
   }
 
-  private void plan(VolumeId id, Span span) {
-    Volume old = span.old();
-    Volume changed = span.changed();
-    if (old == null) {
+  private void plan(VolumeId id, BeforeAfter change) {
+    Volume before = change.before();
+    Volume after = change.after();
+    if (before == null) {
       Optional.ofNullable(existingVolume(view, id))
           .ifPresent(
               volume ->
                   notes.add(
                       "volume %1$s stays, as an undo deletes no data; 'docker volume rm %1$s' does"
                           .formatted(volume.name())));
-    } else if (changed == null) {
-      planRemoved(old);
-    } else if (!old.availability().equals(changed.availability())) {
-      planUpdated(id, old, changed);
-    } else if (old.suspended()) {
-      notes.add("volume " + old.name() + " was resumed, which cannot be undone");
+    } else if (after == null) {
+      planRemoved(before);
+    } else if (!before.availability().equals(after.availability())) {
+      planUpdated(id, before, after);
+    } else if (before.suspended()) {
+      notes.add("volume " + before.name() + " was resumed, which cannot be undone");
     }
   }
 
-  private void planRemoved(Volume old) {
-    if (view.shared().volumes().named(old.name()).map(id -> existingVolume(view, id)).isPresent()) {
-      notes.add("volume " + old.name() + " exists again, and stays as it is");
+  private void planRemoved(Volume before) {
+    if (view.shared()
+        .volumes()
+        .named(before.name())
+        .map(id -> existingVolume(view, id))
+        .isPresent()) {
+      notes.add("volume " + before.name() + " exists again, and stays as it is");
     } else {
       conflicts.add(
           ("volume %s was removed, and is not created again: it would be empty, unless --force has"
                   + " left its data with driver %s; for that data, create it with the same name and settings")
-              .formatted(old.name(), old.spec().driver()));
+              .formatted(before.name(), before.spec().driver()));
     }
   }
 
-  private void planUpdated(VolumeId id, Volume old, Volume changed) {
-    String subject = "volume " + old.name();
+  private void planUpdated(VolumeId id, Volume before, Volume after) {
+    String subject = "volume " + before.name();
     Volume current = existingVolume(view, id);
     if (current == null) {
       conflicts.add(subject + " was removed since");
     } else if (existingVolume(readable, id) == null) {
       conflicts.add(subject + " was changed since, and you may not read it");
-    } else if (current.availability().equals(old.availability())) {
-      notes.add(subject + " has the availability " + old.availability() + " again");
-    } else if (!current.availability().equals(changed.availability())) {
+    } else if (current.availability().equals(before.availability())) {
+      notes.add(subject + " has the availability " + before.availability() + " again");
+    } else if (!current.availability().equals(after.availability())) {
       conflicts.add(subject + " has another availability since");
     } else if (current.suspended()) {
       // Any update would resume a volume that is suspended, as all are after a restore.
-      conflicts.add(new VolumeRejection.Suspended(old.name()).message());
+      conflicts.add(new VolumeRejection.Suspended(before.name()).message());
     } else {
       steps.add(
           new UndoPlan.Step(
               UndoPlan.Action.UPDATE,
               EntityKind.VOLUME,
               id.value(),
-              old.name(),
-              old.spec().clusterVolumeSpec(),
+              before.name(),
+              before.spec().clusterVolumeSpec(),
               requireNonNull(view.shared().volumes().all().get(id)).index(),
-              List.of(Difference.of("availability", current.availability(), old.availability()))));
+              List.of(
+                  Difference.of("availability", current.availability(), before.availability()))));
     }
   }
 

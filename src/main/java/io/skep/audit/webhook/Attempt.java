@@ -28,7 +28,7 @@ record Attempt(int status, Duration retryAfter, String reason) {
   }
 
   /** Whether the endpoint wants no more events. */
-  boolean isGone() {
+  boolean isHttpGone() {
     return status == HTTP_GONE;
   }
 

@@ -8,7 +8,7 @@ import io.skep.entity.subscription.Subscription;
 import io.skep.entity.subscription.SubscriptionCommand;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.subscription.SubscriptionCommand.FinishRedelivery;
-import io.skep.entity.subscription.SubscriptionCommand.GiveUp;
+import io.skep.entity.subscription.SubscriptionCommand.MarkUndelivered;
 import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
 import io.skep.entity.subscription.SubscriptionSpec.Webhook;
 import io.skep.entity.subscription.Undelivered;
@@ -75,7 +75,7 @@ final class WebhookSender implements Runnable {
     thread.start();
   }
 
-  void wake() {
+  void notifyChanged() {
     if (changed.availablePermits() == 0) {
       changed.release();
     }
@@ -163,7 +163,7 @@ final class WebhookSender implements Runnable {
   }
 
   private void sendNext(Target target) throws InterruptedException, ExecutionException {
-    for (LoggedEvent event : context.history().after(position, BATCH_SIZE)) {
+    for (LoggedEvent event : context.history().eventsAfter(position, BATCH_SIZE)) {
       if (target.filter().test(event) && !deliver(target, event)) {
         return;
       }
@@ -184,13 +184,13 @@ final class WebhookSender implements Runnable {
         acknowledge(event.index());
         return true;
       }
-      if (attempt.isGone()) {
+      if (attempt.isHttpGone()) {
         submit(new StopDelivery(attempt.reason()));
         return false;
       }
       Duration left = target.retryPeriod().minusNanos(System.nanoTime() - startNanos);
       if (!left.isPositive()) {
-        submit(new GiveUp(event.index(), attempt.reason()));
+        submit(new MarkUndelivered(event.index(), attempt.reason()));
         return false;
       }
       Duration pause = attempt.retryDelay(failures, left, ThreadLocalRandom.current().nextDouble());

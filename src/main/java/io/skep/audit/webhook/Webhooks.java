@@ -111,7 +111,7 @@ public final class Webhooks {
       running.remove(id);
       sender.stop();
     } else if (sender != null) {
-      sender.wake();
+      sender.notifyChanged();
     } else if (entry != null && entry.value().spec().webhook() != null && isLeader) {
       WebhookSender next = new WebhookSender(id, context, onFailure);
       running.put(id, next);

@@ -25,21 +25,21 @@ public final class LoadMeter implements LoadSource {
   }
 
   private final Engines engines;
-  private final Prometheus prometheus;
+  private final Prometheus prometheusUrl;
 
-  public LoadMeter(Engines engines, String prometheus) {
+  public LoadMeter(Engines engines, String prometheusUrl) {
     this.engines = engines;
-    this.prometheus = new Prometheus(prometheus);
+    this.prometheusUrl = new Prometheus(prometheusUrl);
   }
 
   @Override
   public Load measure(LoadRequest request) throws IOException, InterruptedException {
-    double query = request.query().isEmpty() ? 0 : prometheus.value(request.query());
+    double queryResult = request.query().isEmpty() ? 0 : prometheusUrl.value(request.query());
     List<TaskUsage> usages = usages(request.sample());
     return new Load(
         usages.stream().mapToDouble(TaskUsage::cpu).average().orElse(0),
         usages.stream().mapToDouble(TaskUsage::memory).average().orElse(0),
-        query);
+        queryResult);
   }
 
   private List<TaskUsage> usages(List<TaskId> sample) throws IOException, InterruptedException {

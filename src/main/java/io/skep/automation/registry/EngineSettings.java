@@ -37,7 +37,7 @@ record EngineSettings(
         .forEach(each -> secure.put(each.getKey(), each.getValue().path("Secure").asBoolean(true)));
     return new EngineSettings(
         texts(config.path("Mirrors"))
-            .flatMap(mirror -> url(mirror.replaceFirst("/+$", "")).stream())
+            .flatMap(mirror -> parseUrl(mirror.replaceFirst("/+$", "")).stream())
             .toList(),
         Map.copyOf(secure),
         config.has("InsecureRegistryCIDRs")
@@ -53,7 +53,7 @@ record EngineSettings(
     return array.valueStream().map(JsonNode::asText);
   }
 
-  static Optional<URI> url(String text) {
+  static Optional<URI> parseUrl(String text) {
     try {
       return Optional.of(new URI(text)).filter(uri -> uri.getHost() != null);
     } catch (URISyntaxException e) {
@@ -65,8 +65,8 @@ record EngineSettings(
    * Returns a registry's possible URLs, in the order in which to try them. Plain HTTP comes first
    * on loopback, where it is common and nobody can eavesdrop.
    */
-  List<URI> addresses(String registry) {
-    URI secured = url("https://" + registry).orElse(null);
+  List<URI> candidateUrls(String registry) {
+    URI secured = parseUrl("https://" + registry).orElse(null);
     if (secured == null || !isInsecure(secured)) {
       return secured == null ? List.of() : List.of(secured);
     }

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A HEAD request for an image's manifest at the registry {@code base}, with authentication. */
-record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials) {
+record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin) {
   /** All types that Docker accepts; with fewer, a registry could pick another manifest. */
   private static final String ACCEPT =
       String.join(
@@ -60,7 +60,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
 
   private DigestResponse retryWithAuth(HttpResponse<byte[]> refusal)
       throws IOException, InterruptedException {
-    Login login = isAtRegistry(refusal) ? credentials : Login.NONE;
+    Login login = isAtRegistry(refusal) ? storedLogin : Login.NONE;
     List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
     Optional<Challenge> bearer = findChallenge(challenges, "bearer");
     Optional<String> authorization;
@@ -160,7 +160,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login credentials)
       throw new IOException("it redirects to " + refusal.uri().getHost() + ", which refuses it");
     }
     return new DigestResponse.Refused(
-        (credentials.isEmpty()
+        (storedLogin.isEmpty()
                 ? "the registry does not have it, or wants credentials"
                 : "the registry refuses the stored credentials, which may have expired")
             + "; run docker login and docker service update --with-registry-auth");

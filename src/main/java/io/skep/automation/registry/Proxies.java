@@ -42,17 +42,19 @@ final class Proxies extends ProxySelector {
       return List.of(Proxy.NO_PROXY);
     }
     URI proxy =
-        EngineSettings.url(setting.contains("://") ? setting : "http://" + setting)
+        EngineSettings.parseUrl(setting.contains("://") ? setting : "http://" + setting)
             .filter(uri -> "http".equalsIgnoreCase(uri.getScheme()))
             .orElseThrow(() -> new IllegalArgumentException("not an HTTP proxy"));
     return List.of(
-        new Proxy(Proxy.Type.HTTP, new InetSocketAddress(proxy.getHost(), Redirects.port(proxy))));
+        new Proxy(
+            Proxy.Type.HTTP,
+            new InetSocketAddress(proxy.getHost(), Redirects.effectivePort(proxy))));
   }
 
   private static boolean covers(String entry, URI target) {
     Matcher withPort = WITH_PORT.matcher(entry);
     boolean hasPort = withPort.matches();
-    if (hasPort && Integer.parseInt(withPort.group(2)) != Redirects.port(target)) {
+    if (hasPort && Integer.parseInt(withPort.group(2)) != Redirects.effectivePort(target)) {
       return false;
     }
     String name = (hasPort ? withPort.group(1) : entry).replaceFirst("^\\*\\.", ".");

@@ -56,10 +56,10 @@ record Redirects(HttpClient http, boolean insecure) {
   static boolean isSameOrigin(URI one, URI other) {
     return one.getScheme().equalsIgnoreCase(other.getScheme())
         && one.getHost().equalsIgnoreCase(other.getHost())
-        && port(one) == port(other);
+        && effectivePort(one) == effectivePort(other);
   }
 
-  static int port(URI uri) {
+  static int effectivePort(URI uri) {
     int defaultPort = "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80;
     return uri.getPort() < 0 ? defaultPort : uri.getPort();
   }

@@ -51,7 +51,7 @@ public final class Registries implements DigestSource {
   @Override
   public DigestResponse digest(DigestRequest request) throws InterruptedException {
     String image = request.image();
-    NodeLogins.Outcome<DigestResponse> tried =
+    NodeLogins.Outcome<DigestResponse> outcome =
         logins.tryLogins(
             image,
             request.credentials(),
@@ -60,9 +60,9 @@ public final class Registries implements DigestSource {
                     ? fetchViaEngine(image, login)
                     : head(ImageTag.of(image), Login.of(login)),
             DigestResponse.Refused.class::isInstance);
-    return tried.result() instanceof DigestResponse.Refused(String reason)
-        ? new DigestResponse.Refused(reason + tried.refusalHint())
-        : tried.result();
+    return outcome.result() instanceof DigestResponse.Refused(String reason)
+        ? new DigestResponse.Refused(reason + outcome.refusalHint())
+        : outcome.result();
   }
 
   private DigestResponse head(ImageTag image, Login credentials) throws InterruptedException {
@@ -85,7 +85,7 @@ public final class Registries implements DigestSource {
       throws InterruptedException {
     StringJoiner reasons =
         new StringJoiner("; ").setEmptyValue(image.registry() + " is no valid host for a URL");
-    for (URI base : engineSettings.addresses(image.registry())) {
+    for (URI base : engineSettings.candidateUrls(image.registry())) {
       DigestResponse response = head(engineSettings, base, image, credentials);
       if (!(response instanceof DigestResponse.NeedsEngine(String reason))) {
         return response;
@@ -127,7 +127,7 @@ public final class Registries implements DigestSource {
       if (message.contains("toomanyrequests") || message.contains("Too Many Requests")) {
         return new DigestResponse.Throttled(message, Duration.ZERO);
       }
-      return PullFailure.ofEngineError(message).mayBeLogin()
+      return PullFailure.ofEngineError(message).mayBeAuthError()
           ? new DigestResponse.Refused(message)
           : new DigestResponse.Failed(message);
     }

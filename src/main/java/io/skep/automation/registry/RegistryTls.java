@@ -6,7 +6,7 @@ import io.skep.ca.Pem;
 import io.skep.ca.PkiException;
 import io.skep.ca.TrustAllServers;
 import io.skep.external.http.HostAuthorities;
-import io.skep.external.http.HostTrust;
+import io.skep.external.http.HostTrustManager;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ record RegistryTls(Path directory) {
 
   private static KeyManagerFactory keys(Path certsDir)
       throws IOException, GeneralSecurityException {
-    KeyStore store = HostTrust.trustStore(List.of());
+    KeyStore store = HostTrustManager.trustStore(List.of());
     for (Path chain : files(certsDir, ".cert")) {
       Path key = Path.of(chain.toString().replaceFirst("cert$", "key"));
       store.setKeyEntry(
@@ -90,7 +90,7 @@ record RegistryTls(Path directory) {
       throws IOException, GeneralSecurityException {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(HostTrust.trustStore(authorities));
+    trust.init(HostTrustManager.trustStore(authorities));
     return trust.getTrustManagers();
   }
 

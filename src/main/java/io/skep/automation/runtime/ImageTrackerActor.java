@@ -21,12 +21,12 @@ public final class ImageTrackerActor {
       Commands commands,
       InstantSource clock,
       IdSource ids,
-      Decrypter secrets,
+      Decrypter authDecrypter,
       DigestSource digests,
       Consumer<List<AutomationProblem>> problemListener) {
     return LoopActor.create(
         new LoopActor.Dependencies(view, commands, clock, ids, problemListener),
-        () -> new ImageTracker(secrets),
+        () -> new ImageTracker(authDecrypter),
         digests::digest);
   }
 }

@@ -2,7 +2,7 @@ package io.skep.automation.runtime;
 
 import io.skep.automation.AutomationProblem;
 import io.skep.automation.ControlLoop;
-import io.skep.automation.Step;
+import io.skep.automation.LoopStep;
 import io.skep.command.Commands;
 import io.skep.entity.CommandResult;
 import io.skep.entity.refusal.CommandRefused;
@@ -42,7 +42,7 @@ public final class LoopActor<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LoopActor.class);
 
   /** Performs a request to an external system; blocks. */
-  interface Source<Q, A> {
+  interface ExternalCall<Q, A> {
     A call(Q request) throws IOException, InterruptedException;
   }
 
@@ -68,7 +68,7 @@ public final class LoopActor<Q, A> {
   private final TimerScheduler<Message> timers;
   private final Dependencies deps;
   private final ControlLoop<Q, A> loop;
-  private final Source<Q, A> source;
+  private final ExternalCall<Q, A> externalCall;
   private final ViewListener listener = this::onViewChanged;
   private final Map<Q, Thread> requestThreads = new HashMap<>();
   private boolean ticking;
@@ -79,22 +79,23 @@ public final class LoopActor<Q, A> {
       TimerScheduler<Message> timers,
       Dependencies deps,
       ControlLoop<Q, A> loop,
-      Source<Q, A> source) {
+      ExternalCall<Q, A> externalCall) {
     this.self = self;
     this.timers = timers;
     this.deps = deps;
     this.loop = loop;
-    this.source = source;
+    this.externalCall = externalCall;
   }
 
   /** Returns the behavior, which creates a new loop at each start. */
   static <Q, A> Behavior<Message> create(
-      Dependencies deps, Supplier<ControlLoop<Q, A>> loops, Source<Q, A> source) {
+      Dependencies deps, Supplier<ControlLoop<Q, A>> loops, ExternalCall<Q, A> externalCall) {
     return Behaviors.<Message>setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new LoopActor<>(context.getSelf(), timers, deps, loops.get(), source).start()));
+                    new LoopActor<>(context.getSelf(), timers, deps, loops.get(), externalCall)
+                        .start()));
   }
 
   private Behavior<Message> start() {
@@ -135,9 +136,9 @@ public final class LoopActor<Q, A> {
           tick(Duration.ZERO);
         }
       }
-      case Callback returned -> {
-        if (returned.target().equals(this)) {
-          returned.action().run();
+      case Callback callback -> {
+        if (callback.target().equals(this)) {
+          callback.action().run();
         }
       }
     }
@@ -145,7 +146,7 @@ public final class LoopActor<Q, A> {
   }
 
   private void tick(Duration elapsed) {
-    List<Step<Q>> steps = loop.tick(view(), elapsed, deps.clock().instant());
+    List<LoopStep<Q>> steps = loop.tick(view(), elapsed, deps.clock().instant());
     ticking = !loop.isIdle();
     if (ticking) {
       timers.startSingleTimer(new Tick(), ControlLoop.TICK);
@@ -153,20 +154,20 @@ public final class LoopActor<Q, A> {
     execute(steps);
   }
 
-  private void execute(List<Step<Q>> steps) {
-    for (Step<Q> step : steps) {
+  private void execute(List<LoopStep<Q>> steps) {
+    for (LoopStep<Q> step : steps) {
       switch (step) {
-        case Step.Request<Q>(Q request) ->
+        case LoopStep.Request<Q>(Q request) ->
             requestThreads.put(
                 request, Thread.ofVirtual().name(loop.name()).start(() -> runRequest(request)));
-        case Step.Cancel<Q>(Q request) -> {
+        case LoopStep.Cancel<Q>(Q request) -> {
           Thread thread = requestThreads.remove(request);
           if (thread != null) {
             thread.interrupt();
           }
         }
-        case Step.Change<Q> change -> send(change);
-        case Step.Report<Q>(AutomationProblem problem) -> report(problem);
+        case LoopStep.ServiceChange<Q> change -> send(change);
+        case LoopStep.Report<Q>(AutomationProblem problem) -> report(problem);
       }
     }
     List<AutomationProblem> problems = loop.problems();
@@ -179,7 +180,7 @@ public final class LoopActor<Q, A> {
   /** Runs on the request's own thread. */
   private void runRequest(Q request) {
     try {
-      A response = source.call(request);
+      A response = externalCall.call(request);
       completeRequest(request, () -> loop.onResponse(view(), request, response));
     } catch (IOException e) {
       completeRequest(
@@ -194,7 +195,7 @@ public final class LoopActor<Q, A> {
     }
   }
 
-  private void completeRequest(Q request, Supplier<List<Step<Q>>> steps) {
+  private void completeRequest(Q request, Supplier<List<LoopStep<Q>>> steps) {
     onActor(
         () -> {
           requestThreads.remove(request);
@@ -202,7 +203,7 @@ public final class LoopActor<Q, A> {
         });
   }
 
-  private void send(Step.Change<Q> change) {
+  private void send(LoopStep.ServiceChange<Q> change) {
     var _ =
         deps.commands()
             .service(change.id(), change.command(), meta(deps.ids().next(), change.reason()))
@@ -215,7 +216,7 @@ public final class LoopActor<Q, A> {
     String id = deps.ids().next();
     var _ =
         deps.commands()
-            .refusal(
+            .recordRefusal(
                 id,
                 new CommandRefused(
                     EntityKind.SERVICE.toString(), problem.serviceName(), problem.text()),

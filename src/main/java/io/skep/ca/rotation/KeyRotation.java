@@ -25,13 +25,13 @@ public record KeyRotation(boolean workerToken, boolean managerToken, boolean unl
         cluster.revision(),
         workerToken ? newToken(cluster, context) : null,
         managerToken ? newToken(cluster, context) : null,
-        needsKey ? context.seal().apply(UnlockKey.create(context.random()).text()) : null,
+        needsKey ? context.encrypt().apply(UnlockKey.create(context.random()).text()) : null,
         RootRotationRequest.requestedChange(requestedSpec.caConfig(), cluster, context, now)
             .orElse(null));
   }
 
   private static Sealed newToken(Cluster cluster, Context context) {
     String root = Objects.requireNonNullElse(cluster.tlsInfo().trustRoot(), "");
-    return context.seal().apply(JoinToken.create(root, context.random()));
+    return context.encrypt().apply(JoinToken.create(root, context.random()));
   }
 }

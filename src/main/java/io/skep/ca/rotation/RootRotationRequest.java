@@ -1,7 +1,7 @@
 package io.skep.ca.rotation;
 
-import io.skep.ca.ExternalAuthorities;
 import io.skep.ca.ExternalAuthority;
+import io.skep.ca.ExternalCaClients;
 import io.skep.ca.JoinToken;
 import io.skep.ca.PkiException;
 import io.skep.ca.RootCa;
@@ -38,9 +38,9 @@ public final class RootRotationRequest {
 
   /** What creating and checking roots needs. {@code Sealed} is an encrypted secret. */
   public record Context(
-      Function<String, Sealed> seal,
-      Function<Sealed, String> open,
-      ExternalAuthorities external,
+      Function<String, Sealed> encrypt,
+      Function<Sealed, String> decrypt,
+      ExternalCaClients external,
       SecureRandom random) {}
 
   private RootRotationRequest(CaConfig requested, Cluster cluster, Context context) {
@@ -68,7 +68,7 @@ public final class RootRotationRequest {
     String key = blankAsNull(requested.signingCaKey());
     if (cluster.caKey() == null) {
       if (certificate != null && key != null && RootCa.isSame(certificate, root)) {
-        return new RootChange.Keep(context.seal().apply(RootCa.of(certificate, key, now).key()));
+        return new RootChange.Keep(context.encrypt().apply(RootCa.of(certificate, key, now).key()));
       }
       requireExternalCa(root, "current");
     }
@@ -100,7 +100,7 @@ public final class RootRotationRequest {
     if (validKey == null) {
       requireExternalCa(pem, "desired");
     }
-    Sealed sealed = validKey == null ? null : context.seal().apply(validKey);
+    Sealed sealed = validKey == null ? null : context.encrypt().apply(validKey);
     if (RootCa.isSame(pem, root)) {
       return new RootChange.Keep(sealed);
     }
@@ -110,13 +110,13 @@ public final class RootRotationRequest {
     }
     RootRotation ongoing = cluster.rotation();
     if (ongoing != null && RootCa.isSame(pem, String.valueOf(ongoing.tlsInfo().trustRoot()))) {
-      return new RootChange.GoOver(ongoing.withCaKey(sealed));
+      return new RootChange.Rotate(ongoing.withCaKey(sealed));
     }
     return rotateTo(info, pem, validKey);
   }
 
   private void requireExternalCa(String rootPem, String which) {
-    List<String> urls = ExternalAuthorities.urls(requested, rootPem, root);
+    List<String> urls = ExternalCaClients.urls(requested, rootPem, root);
     if (urls.isEmpty() || !context.external().clientFor(urls, rootPem).isReachable()) {
       throw new PkiException(
           "there must be at least one valid, reachable external CA corresponding to the "
@@ -127,27 +127,27 @@ public final class RootRotationRequest {
 
   /** Returns the change that rotates to a new root, with new worker and manager join tokens. */
   private RootChange rotateTo(TlsInfo info, String certificate, @Nullable String key) {
-    return new RootChange.GoOver(
+    return new RootChange.Rotate(
         new RootRotation(
             info,
-            key == null ? null : context.seal().apply(key),
+            key == null ? null : context.encrypt().apply(key),
             crossSigned(certificate, key),
-            context.seal().apply(JoinToken.create(certificate, context.random())),
-            context.seal().apply(JoinToken.create(certificate, context.random()))));
+            context.encrypt().apply(JoinToken.create(certificate, context.random())),
+            context.encrypt().apply(JoinToken.create(certificate, context.random()))));
   }
 
   private String crossSigned(String certificate, @Nullable String key) {
     Sealed currentKey = cluster.caKey();
     if (currentKey != null) {
       return RootCa.crossSign(
-          certificate, root, context.open().apply(currentKey), context.random());
+          certificate, root, context.decrypt().apply(currentKey), context.random());
     }
     if (key == null) {
       throw new PkiException(
           "rotating from one external CA to a different external CA is not supported");
     }
     ExternalAuthority signer =
-        context.external().clientFor(ExternalAuthorities.urls(requested, root, root), root);
+        context.external().clientFor(ExternalCaClients.urls(requested, root, root), root);
     try {
       return signer.crossSign(certificate, key);
     } catch (SignerUnavailable | PkiException e) {

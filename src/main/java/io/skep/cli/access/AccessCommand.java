@@ -60,7 +60,7 @@ public final class AccessCommand {
           "Turn access control on, permanently. Requests that no role allows are then"
               + " denied, also for users of the socket other than root.")
   void enable(@Mixin ApiClientOptions options, @Mixin Consent consent) {
-    if (!consent.allows("turn access control on for good, and deny what no role allows")) {
+    if (!consent.confirm("turn access control on for good, and deny what no role allows")) {
       return;
     }
     postAndPrint(
@@ -114,7 +114,7 @@ public final class AccessCommand {
               paramLabel = "RULE",
               description = "the rules, each VERBS:KINDS[:LABELS]")
           @Nullable List<String> rules) {
-    if (!consent.allows(
+    if (!consent.confirm(
         rules == null ? "remove the role " + role : "set the rules of " + role + " to " + rules)) {
       return;
     }
@@ -136,7 +136,7 @@ public final class AccessCommand {
               paramLabel = "ROLE",
               description = "the roles, such as viewer, operator or admin")
           @Nullable List<String> roles) {
-    if (!consent.allows(
+    if (!consent.confirm(
         "replace all roles of " + subject + " with " + (roles == null ? "none" : roles))) {
       return;
     }
@@ -220,7 +220,7 @@ public final class AccessCommand {
       @Mixin Consent consent,
       @Option(names = "--force", description = "also if client certificates are still valid")
           boolean force) {
-    if (!consent.allows("replace the CA of clients, and end all client certificates")) {
+    if (!consent.confirm("replace the CA of clients, and end all client certificates")) {
       return;
     }
     JsonNode rotated = post(options, "/rotate-ca?force=" + force, Map.of());
@@ -243,7 +243,7 @@ public final class AccessCommand {
       @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access ls' shows")
           String id) {
-    if (!consent.allows("revoke the credential " + id)) {
+    if (!consent.confirm("revoke the credential " + id)) {
       return;
     }
     delete(options, "/credentials/", id);
@@ -268,7 +268,7 @@ public final class AccessCommand {
               paramLabel = "RULE",
               description = "the rules, such as delete:node; none removes all rules")
           @Nullable List<String> rules) {
-    if (!consent.allows(
+    if (!consent.confirm(
         "replace all rules for approvals with " + (rules == null ? "none" : rules))) {
       return;
     }
@@ -294,7 +294,7 @@ public final class AccessCommand {
       @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
-    if (!consent.allows("approve the request " + id)) {
+    if (!consent.confirm("approve the request " + id)) {
       return;
     }
     JsonNode approved = post(options, "/approvals/" + UrlText.encode(id), Map.of());
@@ -313,7 +313,7 @@ public final class AccessCommand {
               defaultValue = "",
               description = "what to tell that person")
           String reason) {
-    if (!consent.allows("reject the request " + id)) {
+    if (!consent.confirm("reject the request " + id)) {
       return;
     }
     postAndPrint(
@@ -326,7 +326,7 @@ public final class AccessCommand {
       @Mixin Consent consent,
       @Parameters(paramLabel = "ID", description = "the ID that 'skep access approvals' shows")
           String id) {
-    if (!consent.allows("withdraw the request " + id)) {
+    if (!consent.confirm("withdraw the request " + id)) {
       return;
     }
     delete(options, "/approvals/", id);
@@ -344,7 +344,7 @@ public final class AccessCommand {
     String ttl = "";
 
     long ttlSeconds() {
-      return Lifetime.of("ttl", ttl).toSeconds();
+      return Lifetime.parse("ttl", ttl).toSeconds();
     }
   }
 

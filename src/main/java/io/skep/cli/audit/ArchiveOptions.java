@@ -84,11 +84,11 @@ final class ArchiveOptions {
   static CommandFailed afterArchiveError(Piece last, String moment) {
     return new CommandFailed(
         "%s is after the archive (expected: up to event %d of %s; the swarm has the rest)"
-            .formatted(moment, last.last(), last.time()));
+            .formatted(moment, last.lastIndex(), last.time()));
   }
 
   static boolean endsBefore(Piece piece, String moment) {
-    return isBefore(piece.last(), piece.time(), moment);
+    return isBefore(piece.lastIndex(), piece.time(), moment);
   }
 
   static boolean isBefore(long index, Instant time, String moment) {
@@ -105,8 +105,9 @@ final class ArchiveOptions {
   }
 
   /** Describes the events missing between {@code lastIndex} and the next piece; empty if none. */
-  static Optional<String> describeGap(long last, Piece next) {
-    return Optional.of("no piece has the events " + (last + 1) + " to " + (next.first() - 1))
-        .filter(_ -> last + 1 < next.first());
+  static Optional<String> describeGap(long lastIndex, Piece next) {
+    return Optional.of(
+            "no piece has the events " + (lastIndex + 1) + " to " + (next.firstIndex() - 1))
+        .filter(_ -> lastIndex + 1 < next.firstIndex());
   }
 }

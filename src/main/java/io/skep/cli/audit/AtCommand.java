@@ -35,7 +35,7 @@ public final class AtCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "WHEN", description = PastMoment.FORMS)
+  @Parameters(index = "0", paramLabel = "WHEN", description = PastMoment.FORMATS_HELP)
   String when = "";
 
   @Parameters(
@@ -49,15 +49,15 @@ public final class AtCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    String moment = PastMoment.of(when, clock);
+    String moment = PastMoment.endOf(when, clock);
     Archive archive = archiveOptions.open().orElse(null);
     if (archive == null) {
-      return run(apiClientOptions.endpoint(), moment, Map.of(PastMoment.VARIABLE, moment));
+      return run(apiClientOptions.endpoint(), moment, Map.of(PastMoment.AS_OF_ENV, moment));
     }
     Piece piece = pieceContaining(archive, moment);
     try (ArchiveServer server = ArchiveServer.load()) {
       ArchiveServer.Served served = server.serve(archive, piece, moment);
-      if (served.index() < piece.first() && ArchiveOptions.eventIndex(moment).isEmpty()) {
+      if (served.index() < piece.firstIndex() && ArchiveOptions.eventIndex(moment).isEmpty()) {
         requireNoGap(archive, piece);
       }
       // That moment is this server's current state, so every read command works without SKEP_AS_OF.
@@ -73,7 +73,7 @@ public final class AtCommand implements Callable<Integer> {
             .filter(each -> !ArchiveOptions.endsBefore(each, moment))
             .findFirst()
             .orElseThrow(() -> ArchiveOptions.afterArchiveError(pieces.getLast(), moment));
-    if (ArchiveOptions.eventIndex(moment).filter(index -> index < piece.first()).isPresent()) {
+    if (ArchiveOptions.eventIndex(moment).filter(index -> index < piece.firstIndex()).isPresent()) {
       requireNoGap(archive, piece);
     }
     return piece;
@@ -82,8 +82,8 @@ public final class AtCommand implements Callable<Integer> {
   private static void requireNoGap(Archive archive, Piece piece) {
     long previousIndex =
         archive.chain().stream()
-            .mapToLong(Piece::last)
-            .filter(last -> last < piece.first())
+            .mapToLong(Piece::lastIndex)
+            .filter(last -> last < piece.firstIndex())
             .max()
             .orElse(0);
     Optional<String> gap = ArchiveOptions.describeGap(previousIndex, piece);
@@ -100,7 +100,7 @@ public final class AtCommand implements Callable<Integer> {
           command.getFirst().equals("--") ? command.subList(1, command.size()) : command;
       ProcessBuilder process = new ProcessBuilder(arguments).inheritIO();
       docker.applyTo(process);
-      process.environment().remove(PastMoment.VARIABLE);
+      process.environment().remove(PastMoment.AS_OF_ENV);
       process.environment().putAll(variables);
       return process.start().waitFor();
     } catch (IOException e) {

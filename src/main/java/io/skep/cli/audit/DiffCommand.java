@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     description =
         "Show how nodes, services, tasks and other objects differ between two points in time.")
 public final class DiffCommand implements Callable<Integer> {
-  private static final String FROM_HELP = "the first point in time: " + PastMoment.FORMS;
+  private static final String FROM_HELP = "the first point in time: " + PastMoment.FORMATS_HELP;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
@@ -52,8 +52,8 @@ public final class DiffCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
-      path.append(UrlText.encode(PastMoment.from(from, clock)));
-      LogCommand.appendParameter(path, "to", to == null ? null : PastMoment.of(to, clock));
+      path.append(UrlText.encode(PastMoment.startOf(from, clock)));
+      LogCommand.appendParameter(path, "to", to == null ? null : PastMoment.endOf(to, clock));
       LogCommand.appendParameter(path, "service", service);
       LogCommand.appendParameter(path, "node", node);
       JsonNode response = apiClient.get(reveal.applyTo(path.toString()));

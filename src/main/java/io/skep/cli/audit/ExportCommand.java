@@ -3,7 +3,7 @@ package io.skep.cli.audit;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.Verified;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.cli.backup.BackupMounts;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
@@ -150,7 +150,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private Verified save(Path target) throws IOException {
     try (AtomicFile output = AtomicFile.openForUser(target);
-        ApiClient apiClient = apiClientOptions.stream();
+        ApiClient apiClient = apiClientOptions.streamingClient();
         Response response = apiClient.open("/skep/v1/export");
         InputStream in = new TeeInputStream(response.getBody(), output.out());
         ProgressLine progress = new ProgressLine(spec.commandLine().getErr())) {
@@ -162,7 +162,7 @@ public final class ExportCommand implements Callable<Integer> {
       verified.unsignedGaps().requireRecorded();
       output.commit();
       return verified;
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new CommandFailed("nothing was saved in " + file + ": " + e.getMessage());
     }
   }

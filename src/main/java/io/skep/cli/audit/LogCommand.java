@@ -56,7 +56,7 @@ public final class LogCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "only events from this point in time on: " + PastMoment.FORMS)
+      description = "only events from this point in time on: " + PastMoment.FORMATS_HELP)
   @Nullable String since;
 
   @Option(
@@ -101,7 +101,7 @@ public final class LogCommand implements Callable<Integer> {
       paramLabel = "INDEX",
       defaultValue = "0",
       description = "only events after this index (the first column)")
-  long after;
+  long afterIndex;
 
   @Option(
       names = {"-f", "--follow"},
@@ -135,7 +135,7 @@ public final class LogCommand implements Callable<Integer> {
           "--tail: " + tail + " (expected: all, or a number from 0 to " + MAX_TAIL + ")");
     }
     tailBuffer = isAll ? null : new ArrayDeque<>();
-    boolean isFullLog = after == 0 && since == null && until == null && !tail.equals("0");
+    boolean isFullLog = afterIndex == 0 && since == null && until == null && !tail.equals("0");
     int exit = archiveOptions.open().map(this::readArchive).orElseGet(this::readSwarm);
     String name = service == null ? object : service;
     if (isFullLog && !hasMatch && name != null && !apiClientOptions.json) {
@@ -169,13 +169,13 @@ public final class LogCommand implements Callable<Integer> {
     long previousIndex = 0;
     try (ArchiveServer server = ArchiveServer.load()) {
       for (Piece piece : pieces) {
-        if (piece.last() > after
+        if (piece.lastIndex() > afterIndex
             && sinceMoment.filter(moment -> ArchiveOptions.endsBefore(piece, moment)).isEmpty()) {
           boolean wantsEarlier =
-              after + 1 < piece.first()
+              afterIndex + 1 < piece.firstIndex()
                   && sinceMoment
                       .flatMap(ArchiveOptions::eventIndex)
-                      .filter(index -> index >= piece.first())
+                      .filter(index -> index >= piece.firstIndex())
                       .isEmpty();
           isComplete &=
               checkNoProblem(
@@ -185,7 +185,7 @@ public final class LogCommand implements Callable<Integer> {
         if (untilMoment.filter(moment -> !ArchiveOptions.endsBefore(piece, moment)).isPresent()) {
           break;
         }
-        previousIndex = piece.last();
+        previousIndex = piece.lastIndex();
       }
     }
     flushTail();
@@ -195,11 +195,11 @@ public final class LogCommand implements Callable<Integer> {
   private Optional<String> readPiece(ArchiveServer server, Archive archive, Piece piece) {
     ArchiveServer.Served served;
     try {
-      served = server.serve(archive, piece, Long.toString(piece.last()));
+      served = server.serve(archive, piece, Long.toString(piece.lastIndex()));
     } catch (CommandFailed e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
-    after = Math.max(after, piece.first() - 1);
+    afterIndex = Math.max(afterIndex, piece.firstIndex() - 1);
     try (ApiClient apiClient = ApiClient.streaming(served.endpoint())) {
       read(apiClient);
     }
@@ -216,9 +216,9 @@ public final class LogCommand implements Callable<Integer> {
 
   private int readSwarm() {
     Instant lastSuccess = clock.instant();
-    try (ApiClient apiClient = apiClientOptions.stream()) {
+    try (ApiClient apiClient = apiClientOptions.streamingClient()) {
       request = request == null ? null : expandRequestId(apiClient, request);
-      long first = tailBuffer == null ? after : readTail(apiClient, tailBuffer);
+      long first = tailBuffer == null ? afterIndex : readTail(apiClient, tailBuffer);
       ArchiveEnd.of(apiClient)
           .filter(end -> includesArchivedEvents(end, first))
           .ifPresent(end -> end.warnIncomplete(spec.commandLine().getErr()));
@@ -246,13 +246,13 @@ public final class LogCommand implements Callable<Integer> {
 
   /** Reads ever longer suffixes of the log until one has enough matches; returns its start. */
   private long readTail(ApiClient apiClient, Deque<String> lines) {
-    long minIndex = after;
+    long minIndex = afterIndex;
     int tailSize = Integer.parseInt(tail);
     // With --since or --request, the daemon finds the start itself, so one read is enough.
     long last = since == null && request == null ? lastIndex(apiClient) : 0;
     for (long length = tailSize + 1L; ; length *= 16) {
       long first = Math.max(minIndex, last - length);
-      after = first;
+      afterIndex = first;
       lines.clear();
       read(apiClient);
       if (lines.size() == tailSize || first == minIndex) {
@@ -299,14 +299,18 @@ public final class LogCommand implements Callable<Integer> {
             .collect(Collectors.joining(","));
   }
 
-  /** Reads to the stream's end, and advances {@link #after} so that the next call resumes there. */
+  /**
+   * Reads to the stream's end, and advances {@link #afterIndex} so that the next call resumes
+   * there.
+   */
   private void read(ApiClient apiClient) {
     try (Response response = apiClient.open(reveal.applyTo(path()))) {
       hasConnected = true;
       var _ = ServerSentEvents.read(response.getBody(), this::print);
     } catch (IOException e) {
       if (!follow || tailBuffer != null) {
-        throw new CommandFailed("the log broke off after index " + after + ": " + e.getMessage());
+        throw new CommandFailed(
+            "the log broke off after index " + afterIndex + ": " + e.getMessage());
       }
     }
   }
@@ -324,7 +328,7 @@ public final class LogCommand implements Callable<Integer> {
         }
       }
       if (!id.isEmpty()) {
-        after = Long.parseLong(id);
+        afterIndex = Long.parseLong(id);
       }
     } catch (JsonProcessingException | NumberFormatException e) {
       throw new CommandFailed("not an event: " + id + " " + data);
@@ -332,7 +336,7 @@ public final class LogCommand implements Callable<Integer> {
   }
 
   private String path() {
-    StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(after);
+    StringBuilder path = new StringBuilder("/skep/v1/events?after=").append(afterIndex);
     appendParameter(path, "follow", follow && tailBuffer == null ? "true" : null);
     // The parameter "told" adds a summary for users to each event.
     appendParameter(path, "told", apiClientOptions.json ? null : "true");

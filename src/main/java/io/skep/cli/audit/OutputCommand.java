@@ -50,7 +50,7 @@ public final class OutputCommand implements Callable<Integer> {
       PrintWriter out = spec.commandLine().getOut();
       JsonNode response =
           remove
-              ? apiClient.call(Request.Method.DELETE, OutputLines.path(UrlText.encode(id)), "")
+              ? apiClient.call(Request.Method.DELETE, TaskOutputLines.path(UrlText.encode(id)), "")
               : fetchOutput(apiClient);
       if (apiClientOptions.json) {
         out.println(response.toPrettyString());
@@ -68,7 +68,7 @@ public final class OutputCommand implements Callable<Integer> {
     boolean isTaskName = id.indexOf('.') > 0; // Service names contain no dots.
     String service = isTaskName ? id.substring(0, id.indexOf('.')) : id;
     try {
-      JsonNode output = apiClient.get(OutputLines.path(UrlText.encode(service)));
+      JsonNode output = apiClient.get(TaskOutputLines.path(UrlText.encode(service)));
       return isTaskName ? filterTasks(output, this::matchesArgument) : output;
     } catch (CommandFailed e) {
       if (isTaskName || e.status() != NOT_FOUND) {
@@ -118,7 +118,7 @@ public final class OutputCommand implements Callable<Integer> {
       throw new CommandFailed(id + ": the service is removed, and its output with it");
     }
     return filterTasks(
-        apiClient.get(OutputLines.path(explanation.path("service").asText(UrlText.encode(id)))),
+        apiClient.get(TaskOutputLines.path(explanation.path("service").asText(UrlText.encode(id)))),
         task -> task.path("task").equals(explanation.path("tasks").path(0)));
   }
 

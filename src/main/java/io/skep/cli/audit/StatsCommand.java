@@ -56,7 +56,8 @@ public final class StatsCommand implements Callable<Integer> {
       names = "--since",
       paramLabel = "TIME",
       description =
-          "begin with the week of this point in time: a week (2026-W05), " + PastMoment.FORMS)
+          "begin with the week of this point in time: a week (2026-W05), "
+              + PastMoment.FORMATS_HELP)
   @Nullable String since;
 
   @Option(
@@ -72,7 +73,7 @@ public final class StatsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     // No read timeout, because the manager may have to read years of events.
-    try (ApiClient apiClient = apiClientOptions.stream()) {
+    try (ApiClient apiClient = apiClientOptions.streamingClient()) {
       JsonNode response = apiClient.get(path());
       PrintWriter out = spec.commandLine().getOut();
       // The "horizon" is the time before which the history was removed; empty if it is complete.

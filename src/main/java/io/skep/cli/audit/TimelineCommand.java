@@ -57,7 +57,7 @@ public final class TimelineCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = "the point in time: " + PastMoment.FORMS)
+      description = "the point in time: " + PastMoment.FORMATS_HELP)
   @Nullable String at;
 
   @Option(
@@ -83,7 +83,7 @@ public final class TimelineCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (ApiClient apiClient = apiClientOptions.stream()) {
+    try (ApiClient apiClient = apiClientOptions.streamingClient()) {
       When.Time moment =
           at == null ? When.Time.exactly(lastFailure(apiClient)) : time(apiClient, at);
       List<JsonNode> events = new ArrayList<>();

@@ -10,7 +10,7 @@ import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.deploy.RollbackOption;
 import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.RevealOption;
@@ -64,7 +64,7 @@ public final class UndoCommand implements Callable<Integer> {
   List<String> stacks = List.of();
 
   @Option(names = "--no-fold", description = "list each request for a stack on a line of its own")
-  boolean noFold;
+  boolean expandStacks;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -89,7 +89,7 @@ public final class UndoCommand implements Callable<Integer> {
             + (after == 0 ? "" : "&after=" + after);
     UndoList list =
         new UndoList(
-            noFold ? MissingNode.getInstance() : stackCommands(apiClient, since),
+            expandStacks ? MissingNode.getInstance() : stackCommands(apiClient, since),
             UndoList.deployments(apiClient));
     try (Response response = apiClient.open(reveal.applyTo(path))) {
       ServerSentEvents.read(
@@ -98,7 +98,7 @@ public final class UndoCommand implements Callable<Integer> {
     apiClientOptions.print(
         spec,
         list.json(),
-        Table.of(list.truncated(), "request", "time", "by", "what", "change")::print);
+        Table.of(list.truncatedLines(), "request", "time", "by", "what", "change")::print);
     return 0;
   }
 
@@ -154,7 +154,7 @@ public final class UndoCommand implements Callable<Integer> {
       out.println(
           "nothing to do: it has been undone already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
-    } else if (consent.isGiven("Undo?", ScriptBehavior.PREVIEWS)) {
+    } else if (consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)) {
       runSteps(apiClient, plan.path("steps"));
       out.println("done");
     }

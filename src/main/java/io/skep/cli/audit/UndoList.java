@@ -23,7 +23,7 @@ final class UndoList {
   private static final Set<String> UNDOABLE_KINDS =
       Set.of("service", "network", "secret", "config", "volume", "node", "swarm");
 
-  private final Map<String, JsonNode> commandOfRequest = new HashMap<>();
+  private final Map<String, JsonNode> stackCommandOf = new HashMap<>();
   private final Map<String, ObjectNode> lineOfCommand = new HashMap<>();
   private final Map<String, String> stateOfDeployment = new HashMap<>();
   private final ArrayNode lines = PlainJson.MAPPER.createArrayNode();
@@ -33,7 +33,7 @@ final class UndoList {
         each -> stateOfDeployment.put(each.path("id").asText(), each.path("state").asText()));
     for (JsonNode command : stackCommands) {
       if (command.path("requests").size() > 1) {
-        command.path("requests").forEach(id -> commandOfRequest.put(id.asText(), command));
+        command.path("requests").forEach(id -> stackCommandOf.put(id.asText(), command));
       }
     }
   }
@@ -73,7 +73,7 @@ final class UndoList {
         || event.path("cause").asText().endsWith("/swarm/init")) {
       return;
     }
-    JsonNode command = commandOfRequest.get(request);
+    JsonNode command = stackCommandOf.get(request);
     if (command == null) {
       addLine(request, event, subject).put("change", summary);
       return;
@@ -102,7 +102,7 @@ final class UndoList {
   }
 
   /** Returns the lines with long changes truncated, because one deploy may make hundreds. */
-  JsonNode truncated() {
+  JsonNode truncatedLines() {
     ArrayNode truncated = lines.deepCopy();
     for (JsonNode line : truncated) {
       String change = line.path("change").asText();

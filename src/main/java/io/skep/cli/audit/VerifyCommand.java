@@ -7,8 +7,8 @@ import io.skep.audit.proof.Checkpoint;
 import io.skep.audit.proof.ExportVerifier;
 import io.skep.audit.proof.ExportVerifier.KnownCheckpoint;
 import io.skep.audit.proof.ExportVerifier.Verified;
-import io.skep.audit.proof.ForgedException;
 import io.skep.audit.proof.SignedNote;
+import io.skep.audit.proof.VerificationException;
 import io.skep.audit.proof.VerifierKey;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.output.ProgressLine;
@@ -125,7 +125,7 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       var _ = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
       return verifier.verify(trusted);
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new CommandFailed(
           file + ": " + e.getMessage() + (file == null ? "" : describeFirstDifference(file)));
     } catch (IOException e) {
@@ -138,7 +138,7 @@ public final class VerifyCommand implements Callable<Integer> {
       List<VerifierKey> trusted,
       @Nullable KnownCheckpoint earlier,
       ExportVerifier.Progress progress)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     Verified verified = ExportVerifier.verify(export, trusted, earlier, progress);
     verified.unsignedGaps().requireRecorded();
     if (earlier != null && earlier.checkpoint().size() < verified.start().archivedIndex()) {
@@ -174,7 +174,7 @@ public final class VerifyCommand implements Callable<Integer> {
         throw new CommandFailed(againstFile + " is not signed by " + trusted.getFirst());
       }
       return new KnownCheckpoint(againstFile.toString(), Checkpoint.of(note));
-    } catch (ForgedException | IllegalArgumentException e) {
+    } catch (VerificationException | IllegalArgumentException e) {
       throw new CommandFailed(againstFile + ": " + e.getMessage());
     } catch (TextFile.NotTextException e) {
       throw new CommandFailed(againstFile + " is neither an export nor a checkpoint");
@@ -190,7 +190,8 @@ public final class VerifyCommand implements Callable<Integer> {
             .collect(Collectors.joining("\n", "", "\n")));
   }
 
-  private static SignedNote readNoteOfExport(Path export) throws IOException, ForgedException {
+  private static SignedNote readNoteOfExport(Path export)
+      throws IOException, VerificationException {
     try (InputStream in = open(export)) {
       return ExportVerifier.checkpoint(in);
     }
@@ -216,7 +217,7 @@ public final class VerifyCommand implements Callable<Integer> {
               : "";
         }
       }
-    } catch (IOException | ForgedException unreadable) {
+    } catch (IOException | VerificationException unreadable) {
       return ""; // The comparison only adds detail to an error that is reported anyway.
     }
     return "";
@@ -231,7 +232,7 @@ public final class VerifyCommand implements Callable<Integer> {
       result
           .put("events", checkpoint.size())
           .put("emptied", verified.emptiedEvents())
-          .put("unproven", verified.unsignedGaps().refusals())
+          .put("unproven", verified.unsignedGaps().refusedCommands())
           .put("archived", verified.start().archivedIndex())
           .put("pieces", pieces)
           .put("last", last)
@@ -251,10 +252,10 @@ public final class VerifyCommand implements Callable<Integer> {
       if (verified.emptiedEvents() > 0) {
         out.printf("%d of them have no content any more%n", verified.emptiedEvents());
       }
-      if (verified.unsignedGaps().refusals() > 0) {
+      if (verified.unsignedGaps().refusedCommands() > 0) {
         out.printf(
             "%d of these are refused commands; files from before 0.5.0 cannot show that the retention removed them%n",
-            verified.unsignedGaps().refusals());
+            verified.unsignedGaps().refusedCommands());
       }
       out.println("root  " + checkpoint.root());
       verified.signers().forEach(key -> out.println("key   " + key));

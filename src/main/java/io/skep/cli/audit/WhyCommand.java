@@ -36,7 +36,7 @@ public final class WhyCommand implements Callable<Integer> {
   private static final int NOT_FOUND = 404;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
-  @Mixin private final RevealOption reveal = new RevealOption();
+  @Mixin private final RevealOption revealOption = new RevealOption();
 
   @Parameters(
       paramLabel = "ID",
@@ -64,8 +64,8 @@ public final class WhyCommand implements Callable<Integer> {
         out.println(explanation.toPrettyString());
       } else {
         print(out, explanation);
-        DomainLines.print(out, apiClient, explanation);
-        OutputLines.print(out, apiClient, explanation);
+        HttpsDomainLines.print(out, apiClient, explanation);
+        TaskOutputLines.print(out, apiClient, explanation);
         explanation.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
@@ -109,7 +109,8 @@ public final class WhyCommand implements Callable<Integer> {
             + UrlText.encode(id.replaceFirst("^/", ""));
     try {
       // "told" requests the readable explanation instead of the events.
-      return apiClient.get(apiClientOptions.json ? path : reveal.applyTo(path + "?told=true"));
+      return apiClient.get(
+          apiClientOptions.json ? path : revealOption.applyTo(path + "?told=true"));
     } catch (CommandFailed e) {
       if (e.status() != NOT_FOUND || kind != null) {
         throw NoLeaderHint.addTo(e);

@@ -94,7 +94,7 @@ public final class BackupCommand implements Callable<Integer> {
       result.put("recipient", recipients.getFirst()).put("key", pair.getPrivate().toString());
     }
     BackupMounts mounts = BackupMounts.ofUser(); // detects a backup disk that is no longer mounted
-    try (ApiClient api = options.stream();
+    try (ApiClient api = options.streamingClient();
         Response response =
             api.send(
                 Request.Method.POST,
@@ -160,7 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (stale) {
       return Kind.STALE;
     }
-    return hasNewKey || keep != null ? Kind.STANDALONE : Kind.ROUTINE;
+    return hasNewKey || keep != null ? Kind.ADDITIONAL : Kind.REPLACING;
   }
 
   /** Prints warnings to standard error, because standard output may be redirected to a key file. */

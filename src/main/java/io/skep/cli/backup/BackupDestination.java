@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The file or directory that a backup is saved to, and the rotation of earlier backups there. */
 final class BackupDestination {
-  /** The suffix given to the backup that a {@link Kind#ROUTINE} backup replaces. */
+  /** The suffix given to the backup that a {@link Kind#REPLACING} backup replaces. */
   static final String PREVIOUS_SUFFIX = ".previous";
 
   private static final DateTimeFormatter TIMESTAMP =
@@ -36,9 +36,9 @@ final class BackupDestination {
 
   enum Kind {
     /** Supersedes earlier backups with the same keys; only the previous one is retained. */
-    ROUTINE,
+    REPLACING,
     /** Replaces no earlier backup. */
-    STANDALONE,
+    ADDITIONAL,
     /** May be missing events, so it replaces no earlier backup and does not count for --keep. */
     STALE
   }
@@ -69,7 +69,7 @@ final class BackupDestination {
       boolean replacesBackup = Files.exists(file) && isBackup(file);
       Path earlier = Files.exists(file) && Files.size(file) > 0 ? setAside(replacesBackup) : null;
       output.commit();
-      if (earlier != null && replacesBackup && kind == Kind.ROUTINE) {
+      if (earlier != null && replacesBackup && kind == Kind.REPLACING) {
         Path previous = directory.resolve(path.getFileName() + PREVIOUS_SUFFIX);
         Directories.move(earlier, previous);
         earlier = previous;

@@ -48,7 +48,7 @@ public final class ApiClient implements AutoCloseable {
   private final DockerHttpClient client;
   private boolean isEngine;
   private @Nullable Consumer<String> onStale;
-  private volatile String earlierIds = "";
+  private volatile String sameNameIds = "";
 
   private ApiClient(Endpoint host, Duration readTimeout) {
     this.host = host;
@@ -98,10 +98,10 @@ public final class ApiClient implements AutoCloseable {
 
   /** Prints a note if a response reported that earlier objects had the same name. */
   public void printSameNameHint(String name, PrintWriter err) {
-    if (!earlierIds.isEmpty()) {
+    if (!sameNameIds.isEmpty()) {
       err.println(
           "Note: to ask about an earlier object called %s, give its ID: %s"
-              .formatted(name, earlierIds.replace(",", ", ")));
+              .formatted(name, sameNameIds.replace(",", ", ")));
       err.flush();
     }
   }
@@ -191,8 +191,8 @@ public final class ApiClient implements AutoCloseable {
   /** Fails if the daemon's release does not know the feature and would silently ignore it. */
   public void require(Feature feature) {
     try (Response response = open("/_ping")) {
-      if (!feature.isIn(releaseFormat(response))) {
-        throw new CommandFailed(feature.refusal().message());
+      if (!feature.existsInFormat(releaseFormat(response))) {
+        throw new CommandFailed(feature.unsupportedRejection().message());
       }
     }
   }
@@ -259,11 +259,11 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private Response execute(Request.Builder request) {
-    host.open();
+    host.openTunnel();
     host.authorization().ifPresent(value -> request.putHeader("Authorization", value));
-    String moment = host.variable(PastMoment.VARIABLE);
-    if (!moment.isEmpty()) {
-      request.putHeader(PastMoment.HEADER, moment);
+    String asOf = host.variable(PastMoment.AS_OF_ENV);
+    if (!asOf.isEmpty()) {
+      request.putHeader(PastMoment.HEADER, asOf);
     }
     if (onStale != null) {
       request.putHeader(STALE_HEADER, "allowed");
@@ -271,7 +271,7 @@ public final class ApiClient implements AutoCloseable {
     try {
       Response response = client.execute(request.build());
       Optional.ofNullable(response.getHeader(EARLIER_IDS_HEADER))
-          .ifPresent(ids -> earlierIds = ids);
+          .ifPresent(ids -> sameNameIds = ids);
       if (onStale != null) {
         Optional.ofNullable(response.getHeader(STALE_HEADER)).ifPresent(onStale);
       }

@@ -111,7 +111,7 @@ public final class ApiClientOptions {
   }
 
   /** Returns a client for streaming responses, without a timeout on reads. */
-  public ApiClient stream() {
+  public ApiClient streamingClient() {
     return ApiClient.streaming(endpoint());
   }
 

@@ -28,7 +28,7 @@ public final class DockerEnvironment implements AutoCloseable {
     if (authorization == null && !endpoint.isTls()) {
       variables = endpoint.childEnvironment();
     } else {
-      endpoint.open();
+      endpoint.openTunnel();
       relay = TokenRelay.listen(socket, endpoint.uri(), endpoint.sslContext(), authorization);
       variables = endpoint.childEnvironmentVia(socket);
     }

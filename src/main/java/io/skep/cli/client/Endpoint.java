@@ -76,7 +76,7 @@ public final class Endpoint {
             .map(
                 swarmContext ->
                     new SshTunnel.Fallbacks(
-                        swarmContext.swarm(),
+                        swarmContext.swarmId(),
                         swarmContext.fallbackHosts(),
                         note -> System.err.println("skep: " + PlainText.line(note))))
             .orElse(SshTunnel.Fallbacks.NONE);
@@ -165,7 +165,7 @@ public final class Endpoint {
     }
   }
 
-  void open() {
+  void openTunnel() {
     try {
       if (tunnel != null) {
         tunnel.open();
@@ -211,7 +211,7 @@ public final class Endpoint {
    * with TLS needs {@link #childEnvironmentVia}.
    */
   Map<String, String> childEnvironment() {
-    open();
+    openTunnel();
     Map<String, String> variables = new HashMap<>(environment);
     List.of("SKEP_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
         .forEach(variables::remove);

@@ -56,7 +56,9 @@ record EndpointChoice(
     SwarmContext.find(config, projectContext)
         .ifPresent(
             swarmContext ->
-                swarmContext.hosts().forEach(it -> aliases.add("ssh://" + it.address().login())));
+                swarmContext
+                    .hosts()
+                    .forEach(it -> aliases.add("ssh://" + it.address().userAndHost())));
     if (explicit.isPresent() && !aliases.contains(explicit.get())) {
       throw new CommandFailed(
           "nothing was changed: the files are for the context %s (%s), but an option or a variable names %s"

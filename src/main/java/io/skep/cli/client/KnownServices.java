@@ -15,11 +15,11 @@ public record KnownServices(List<Entry> all) {
   public record Entry(String id, String name, String stack, String containerName) {
     /** Whether the input names this service without its stack, or one of its containers. */
     private boolean matchesComposeName(String input) {
-      String withoutSlot = input.replaceFirst("[-.]\\d+$", "");
+      String withoutNumber = input.replaceFirst("[-.]\\d+$", "");
       return name.endsWith("_" + input)
           || (!input.isEmpty() && input.equals(containerName))
-          || name.equals(withoutSlot)
-          || name.replaceFirst("_", "-").equals(withoutSlot);
+          || name.equals(withoutNumber)
+          || name.replaceFirst("_", "-").equals(withoutNumber);
     }
   }
 

@@ -8,7 +8,7 @@ public final class Lifetime {
   private Lifetime() {}
 
   /** Throws {@link CommandFailed} unless the text is a duration of zero or at least a second. */
-  public static Duration of(String option, String text) {
+  public static Duration parse(String option, String text) {
     return DurationText.parse(text)
         .filter(length -> length.isZero() || length.toSeconds() > 0)
         .orElseThrow(

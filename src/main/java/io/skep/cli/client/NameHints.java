@@ -16,7 +16,7 @@ public final class NameHints {
 
   private NameHints() {}
 
-  public static String message(CommandFailed failure, ApiClientOptions options) {
+  public static String messageWithHint(CommandFailed failure, ApiClientOptions options) {
     String message = String.valueOf(failure.getMessage());
     Matcher unknown = NOT_FOUND_MESSAGE.matcher(message);
     if (failure.status() != NOT_FOUND || !unknown.matches()) {

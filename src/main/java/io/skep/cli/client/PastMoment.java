@@ -1,6 +1,6 @@
 package io.skep.cli.client;
 
-import io.skep.model.input.MomentText;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import java.time.Clock;
 import java.time.Instant;
@@ -14,24 +14,24 @@ import java.util.function.Function;
  */
 public final class PastMoment {
   /** The environment variable that makes skep commands read a past state. */
-  public static final String VARIABLE = "SKEP_AS_OF";
+  public static final String AS_OF_ENV = "SKEP_AS_OF";
 
   /** Repeats {@link io.skep.api.http.AsOf#HEADER}, so that commands need not load API classes. */
   public static final String HEADER = "X-Skep-As-Of";
 
-  public static final String FORMS =
+  public static final String FORMATS_HELP =
       "a time ('2026-01-31 10:00:00', 'yesterday 14:00'), a duration ago (10m, '2 hours ago') or"
           + " an event's index";
 
   private PastMoment() {}
 
   /** Returns the point after all events that are displayed with this (rounded) time. */
-  public static String of(String text, Clock clock) {
+  public static String endOf(String text, Clock clock) {
     return format(parse(text, clock), time -> time.endOrNow(clock.instant()));
   }
 
   /** Returns the point before all events that are displayed with this time, to start a diff. */
-  public static String from(String text, Clock clock) {
+  public static String startOf(String text, Clock clock) {
     return format(parse(text, clock), When.Time::beforeStart);
   }
 
@@ -49,13 +49,13 @@ public final class PastMoment {
     return requireParsed(text, parser(clock).parse(text));
   }
 
-  private static MomentText parser(Clock clock) {
-    return new MomentText(clock.instant(), clock.getZone());
+  private static MomentParser parser(Clock clock) {
+    return new MomentParser(clock.instant(), clock.getZone());
   }
 
   private static When requireParsed(String text, Optional<When> parsed) {
     return parsed.orElseThrow(
-        () -> new CommandFailed("time: " + text + " (expected: " + MomentText.EXPECTED + ")"));
+        () -> new CommandFailed("time: " + text + " (expected: " + MomentParser.EXPECTED + ")"));
   }
 
   private static String format(When when, Function<When.Time, Instant> toInstant) {

@@ -7,7 +7,7 @@ import java.util.Set;
 /** Polls the daemon for the progress of an operation, and retries through a leader failover. */
 public final class Polling {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final int MAX_FAILURES = 120;
+  private static final int MAX_RETRIES = 120;
 
   /** Status 0 means that there was no response. */
   private static final Set<Integer> TRANSIENT_STATUSES = Set.of(0, 429, 502, 503, 504);
@@ -24,7 +24,7 @@ public final class Polling {
       try {
         return api.get(path);
       } catch (CommandFailed e) {
-        if (!TRANSIENT_STATUSES.contains(e.status()) || failures == MAX_FAILURES) {
+        if (!TRANSIENT_STATUSES.contains(e.status()) || failures == MAX_RETRIES) {
           throw e;
         }
         pause();

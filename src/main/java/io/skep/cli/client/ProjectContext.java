@@ -20,7 +20,7 @@ public final class ProjectContext {
   /** Returns the context of the project in or above a directory; empty if a file is unreadable. */
   public static Optional<String> in(Path directory) {
     String name = "";
-    for (Path file : ProjectFiles.in(directory)) {
+    for (Path file : ProjectFiles.find(directory)) {
       try {
         name = ofText(TextFile.read(file)).orElse(name);
       } catch (IOException _) {

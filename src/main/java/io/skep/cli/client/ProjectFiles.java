@@ -14,7 +14,7 @@ public final class ProjectFiles {
   private ProjectFiles() {}
 
   /** Returns the main file in the directory or its nearest ancestor, then any override file. */
-  public static List<Path> in(Path start) {
+  public static List<Path> find(Path start) {
     for (Path directory = start; directory != null; directory = directory.getParent()) {
       Optional<Path> main = firstExisting(directory, "");
       if (main.isPresent()) {

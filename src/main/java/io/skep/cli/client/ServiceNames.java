@@ -24,10 +24,10 @@ public final class ServiceNames {
    * A service that the arguments select, by its own name ({@code isNamed}) or through its stack. A
    * service without a stack has its own name as {@code stack}.
    */
-  public record Match(String id, String name, String stack, boolean isNamed) {}
+  public record SelectedService(String id, String name, String stack, boolean isNamed) {}
 
   /** Returns the services in the order of the arguments; throws {@link CommandFailed}. */
-  public List<Match> resolve(ApiClient client) {
+  public List<SelectedService> resolve(ApiClient client) {
     if (prefersStack && prefersService) {
       throw new CommandFailed("--stack and --service (expected: at most one of them)");
     }
@@ -35,7 +35,7 @@ public final class ServiceNames {
     return names.stream().flatMap(name -> resolve(known, name)).distinct().toList();
   }
 
-  private Stream<Match> resolve(KnownServices known, String name) {
+  private Stream<SelectedService> resolve(KnownServices known, String name) {
     List<Entry> ofStack = known.ofStack(name);
     List<Entry> named =
         known.all().stream()
@@ -56,8 +56,8 @@ public final class ServiceNames {
         : named.stream().map(each -> match(each, true));
   }
 
-  private static Match match(Entry service, boolean isNamed) {
+  private static SelectedService match(Entry service, boolean isNamed) {
     String stack = service.stack().isEmpty() ? service.name() : service.stack();
-    return new Match(service.id(), service.name(), stack, isNamed);
+    return new SelectedService(service.id(), service.name(), stack, isNamed);
   }
 }

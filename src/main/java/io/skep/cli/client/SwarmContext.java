@@ -20,13 +20,13 @@ import java.util.stream.Stream;
  * A Docker context created by {@code skep setup}. Docker's clients connect to its first host. Its
  * metadata stores the swarm's ID and the hosts: at least one, the managers first.
  */
-public record SwarmContext(String name, String swarm, List<Host> hosts) {
+public record SwarmContext(String name, String swarmId, List<Host> hosts) {
   private static final String METADATA_KEY = "io.skep";
 
   /** How many hosts are tried after the first. A swarm seldom has more than seven managers. */
   private static final int MAX_FALLBACK_HOSTS = 6;
 
-  public record Host(SshAddress address, String node) {}
+  public record Host(SshAddress address, String nodeId) {}
 
   public SwarmContext {
     hosts = List.copyOf(hosts);
@@ -71,7 +71,7 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
             .valueStream()
             .flatMap(
                 host ->
-                    SshAddress.parseLogin(host.path("login").asText()).stream()
+                    SshAddress.parseUserAndHost(host.path("login").asText()).stream()
                         .map(address -> new Host(address, host.path("node").asText())))
             .sorted(Comparator.comparing(host -> !first.equals(Optional.of(host.address()))))
             .toList();
@@ -94,11 +94,12 @@ public record SwarmContext(String name, String swarm, List<Host> hosts) {
     if (metadata.path("Description").asText().isEmpty()) {
       metadata.put("Description", "Skep swarm");
     }
-    ArrayNode list = metadata.putObject(METADATA_KEY).put("swarm", swarm).putArray("hosts");
+    ArrayNode list = metadata.putObject(METADATA_KEY).put("swarm", swarmId).putArray("hosts");
     hosts.forEach(
-        host -> list.addObject().put("login", host.address().login()).put("node", host.node()));
+        host ->
+            list.addObject().put("login", host.address().userAndHost()).put("node", host.nodeId()));
     meta.withObject("/Endpoints/docker")
-        .put("Host", "ssh://" + hosts.getFirst().address().login())
+        .put("Host", "ssh://" + hosts.getFirst().address().userAndHost())
         .put("SkipTLSVerify", false);
     Files.createDirectories(Directories.parent(file));
     AtomicFile.replace(file, meta.toString().getBytes(UTF_8), AtomicFile.PUBLIC);

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
   static final Path STANDARD_INPUT = Path.of("-");
 
-  static ChosenFiles of(Shell shell, List<String> compose, List<String> env, Consumer<String> warn)
+  static ChosenFiles of(
+      ProcessContext shell, List<String> compose, List<String> env, Consumer<String> warn)
       throws IOException {
     List<Path> envFiles =
         paths(shell, env.isEmpty() ? List.of(shell.variable("COMPOSE_ENV_FILES").split(",")) : env);
@@ -43,14 +44,14 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
     return new ChosenFiles(directory, files, orDotEnv(shell, envFiles, directory));
   }
 
-  private static List<Path> paths(Shell shell, List<String> names) {
+  private static List<Path> paths(ProcessContext shell, List<String> names) {
     return names.stream()
         .filter(name -> !name.isEmpty())
         .map(name -> name.equals("-") ? STANDARD_INPUT : shell.resolve(name))
         .toList();
   }
 
-  private static List<Path> orDotEnv(Shell shell, List<Path> envFiles, Path directory) {
+  private static List<Path> orDotEnv(ProcessContext shell, List<Path> envFiles, Path directory) {
     Path file = directory.resolve(".env");
     boolean disabled = shell.variable("COMPOSE_DISABLE_ENV_FILE").matches("(?i)1|true");
     return envFiles.isEmpty() && !disabled && Files.exists(file) && !Files.isDirectory(file)
@@ -58,12 +59,12 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
         : envFiles;
   }
 
-  private static List<Path> defaultComposeFiles(Shell shell, List<Path> env, Consumer<String> warn)
-      throws IOException {
+  private static List<Path> defaultComposeFiles(
+      ProcessContext shell, List<Path> env, Consumer<String> warn) throws IOException {
     Map<String, String> variables = new HashMap<>();
     for (Path file : env) {
       if (Files.isRegularFile(file)) {
-        variables.putAll(EnvText.plainValues(EnvText.read(file)));
+        variables.putAll(EnvText.literalValues(EnvText.read(file)));
       }
     }
     variables.putAll(shell.variables());
@@ -74,7 +75,7 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
     if (!listed.isEmpty()) {
       return listed;
     }
-    List<Path> files = ProjectFiles.in(shell.directory());
+    List<Path> files = ProjectFiles.find(shell.directory());
     if (files.isEmpty()) {
       throw new IOException(
           "no Compose file in %s or above (expected: -c FILE, or one of %s)"

@@ -32,8 +32,8 @@ final class ClusterSpecs {
    * Restores the unknown keys, which the Docker CLI drops as it drops keys without a value. A
    * misspelt key must be refused, because a volume cannot be changed afterwards.
    */
-  static void restore(Map<String, JsonNode> written, ObjectNode model) {
-    written.forEach(
+  static void restore(Map<String, JsonNode> asWritten, ObjectNode model) {
+    asWritten.forEach(
         (name, volume) -> {
           if (volume.has(KEY)) {
             restore(
@@ -46,12 +46,12 @@ final class ClusterSpecs {
         });
   }
 
-  private static void restore(JsonNode written, JsonNode parsed) {
-    for (int i = 0; written.isArray() && i < written.size(); i++) {
-      restore(written.path(i), parsed.path(i));
+  private static void restore(JsonNode asWritten, JsonNode parsed) {
+    for (int i = 0; asWritten.isArray() && i < asWritten.size(); i++) {
+      restore(asWritten.path(i), parsed.path(i));
     }
     if (parsed instanceof ObjectNode object) {
-      written.forEachEntry(
+      asWritten.forEachEntry(
           (key, value) -> {
             if (!KNOWN_KEYS.matcher(key).matches() && !key.equals("<<")) {
               object.putIfAbsent(key, value);

@@ -72,22 +72,22 @@ public final class ComposeOptions {
    */
   public ComposeFiles read(
       String stack, Supplier<Optional<FileFormat>> formatInSwarm, Consumer<String> warn) {
-    return read(stack, formatInSwarm, warn, Shell.current());
+    return read(stack, formatInSwarm, warn, ProcessContext.current());
   }
 
   ComposeFiles read(
       String stack,
       Supplier<Optional<FileFormat>> formatInSwarm,
       Consumer<String> warn,
-      Shell shell) {
+      ProcessContext process) {
     if (!readAs.matches("|compose|stack")) {
       throw new CommandFailed(
           "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
     }
     Set<String> warnings = new LinkedHashSet<>();
-    try (Sources sources = new Sources()) {
+    try (ComposeSources sources = new ComposeSources()) {
       try {
-        sources.load(ChosenFiles.of(shell, files, envFiles, warnings::add), shell);
+        sources.load(ChosenFiles.of(process, files, envFiles, warnings::add), process);
         String context = sources.scan().declaredContext();
         if (!context.isEmpty() && !SwarmContext.isValidName(context)) {
           throw new IOException(
@@ -96,7 +96,7 @@ public final class ComposeOptions {
         }
         onContext.accept(context);
         ComposeFiles read =
-            new ComposeReader(shell, sources, warnings::add)
+            new ComposeReader(process, sources, warnings::add)
                 .read(stack, profiles, () -> fixedFormat(sources.scan(), formatInSwarm));
         ObjectNode body = read.body();
         if (!readAs.isEmpty()) {
@@ -104,7 +104,7 @@ public final class ComposeOptions {
         }
         if (withRegistryAuth) {
           body.set(
-              "registryAuth", new RegistryLogins(shell, warnings::add).of(body.path("compose")));
+              "registryAuth", new RegistryLogins(process, warnings::add).of(body.path("compose")));
         }
         return read;
       } catch (IOException | InvalidPathException e) {

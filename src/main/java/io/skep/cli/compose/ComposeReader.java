@@ -30,12 +30,13 @@ final class ComposeReader {
       Pattern.compile(
           "(LD|DYLD)_.*|GCONV_PATH|BASH_ENV|DOCKER_(CONFIG|CERT_PATH|TLS|TLS_VERIFY|CLI_.*)");
 
-  private final Shell shell;
-  private final Sources sources;
+  private final ProcessContext shell;
+  private final ComposeSources sources;
   private final Consumer<String> warn;
   private final Optional<ComposeTool> compose;
 
-  ComposeReader(Shell shell, Sources sources, Consumer<String> warn) throws IOException {
+  ComposeReader(ProcessContext shell, ComposeSources sources, Consumer<String> warn)
+      throws IOException {
     this.shell = shell;
     this.sources = sources;
     this.warn = warn;
@@ -81,7 +82,7 @@ final class ComposeReader {
             new Builds(model, project, directory),
             project,
             shell.withDirectory(directory),
-            compose.filter(tool -> !tool.legacy()).map(ComposeTool::program).orElse(List.of()),
+            compose.filter(tool -> !tool.isVersion1()).map(ComposeTool::program).orElse(List.of()),
             variables);
     ObjectNode body = model.objectNode().set("compose", model);
     PayloadReader contents =
@@ -100,7 +101,7 @@ final class ComposeReader {
       if (!files.isEmpty() && !name.isEmpty() && compose.isPresent()) {
         values.put(
             secret.getKey(),
-            compose.get().variables(stack, sources.envFilesAfter(files)).getOrDefault(name, ""));
+            compose.get().variables(stack, sources.envFilesWith(files)).getOrDefault(name, ""));
       }
     }
     return values;
@@ -158,8 +159,8 @@ final class ComposeReader {
     }
     restoreEmptyValues(model, composeModel, variables.keySet());
     Builds.copyBuildSections(composeModel, model);
-    if (composeModel.isObject() && !compose.orElseThrow().legacy()) {
-      Disagreements.report(model, composeModel, warn);
+    if (composeModel.isObject() && !compose.orElseThrow().isVersion1()) {
+      ParserDifferences.report(model, composeModel, warn);
     } else {
       scan.droppedByStackConfig()
           .forEach(path -> warn.accept(path + ": ignored, as by docker stack deploy"));
@@ -233,7 +234,10 @@ final class ComposeReader {
 
   private static IOException composeMissingError(String reason) {
     return new IOException(
-        reason + "; " + Shell.INSTALL_COMPOSE_HINT + ", or Debian's package docker-compose");
+        reason
+            + "; "
+            + ProcessContext.INSTALL_COMPOSE_HINT
+            + ", or Debian's package docker-compose");
   }
 
   private Map<String, String> plainVariables() throws IOException {
@@ -244,7 +248,7 @@ final class ComposeReader {
         throw composeMissingError(
             file.getKey() + ": line " + line.get() + " is more than a plain NAME=VALUE");
       }
-      variables.putAll(EnvText.plainValues(file.getValue()));
+      variables.putAll(EnvText.literalValues(file.getValue()));
     }
     return variables;
   }

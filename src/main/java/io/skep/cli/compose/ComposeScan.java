@@ -35,7 +35,7 @@ final class ComposeScan {
   private final Set<String> droppedByStackConfig = new TreeSet<>();
   private final Set<String> complexEnvLines = new TreeSet<>();
   private final Map<String, JsonNode> volumes = new TreeMap<>();
-  private final Map<String, List<Path>> includedEnv = new HashMap<>();
+  private final Map<String, List<Path>> envFilesBySecret = new HashMap<>();
 
   /** The rules (Compose's or Swarm's), project name and Docker context in the files, or empty. */
   private String declaredFormat = "";
@@ -91,7 +91,7 @@ final class ComposeScan {
    */
   Map<Path, String> envFilesOf(String secret) {
     Map<Path, String> files = new LinkedHashMap<>();
-    includedEnv
+    envFilesBySecret
         .getOrDefault(secret, List.of())
         .forEach(file -> files.put(file, texts.getOrDefault(file, "")));
     return files;
@@ -131,7 +131,7 @@ final class ComposeScan {
       String name = document.path("name").asText(declaredName);
       String context = document.path(ProjectContext.KEY).asText(declaredContext);
       followReferences(document, directory, env);
-      document.path("secrets").forEachEntry((key, _) -> includedEnv.putIfAbsent(key, env));
+      document.path("secrets").forEachEntry((key, _) -> envFilesBySecret.putIfAbsent(key, env));
       // Restore both, because the name and context of an included file do not count.
       declaredName = name;
       declaredContext = context;

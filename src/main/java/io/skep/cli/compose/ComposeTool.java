@@ -17,26 +17,28 @@ import java.util.stream.Stream;
 
 /**
  * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model. It is
- * {@code legacy} if it is version 1, which Debian 12 ships.
+ * {@code isVersion1} if it is version 1, which Debian 12 ships.
  */
-record ComposeTool(Shell shell, Sources sources, List<String> program, boolean legacy) {
-  private static final Pattern SERVICE_KEY = Pattern.compile("x-skep(?!-format|-context)");
+record ComposeTool(
+    ProcessContext shell, ComposeSources sources, List<String> program, boolean isVersion1) {
+  private static final Pattern SKEP_EXTENSION = Pattern.compile("x-skep(?!-format|-context)");
 
   /** Warnings about Compose's own behavior, which do not apply to a swarm. */
   private static final Pattern IRRELEVANT_WARNINGS =
       Pattern.compile("`version` is obsolete|Compose does not support|sub-keys are not supported");
 
-  static Optional<ComposeTool> find(Shell shell, Sources sources) throws IOException {
+  static Optional<ComposeTool> find(ProcessContext shell, ComposeSources sources)
+      throws IOException {
     List<List<String>> programs = new ArrayList<>();
-    shell.find("docker").ifPresent(docker -> programs.add(List.of(docker, "compose")));
-    shell.find("docker-compose").ifPresent(program -> programs.add(List.of(program)));
+    shell.findOnPath("docker").ifPresent(docker -> programs.add(List.of(docker, "compose")));
+    shell.findOnPath("docker-compose").ifPresent(program -> programs.add(List.of(program)));
     Map<String, String> variables = new HashMap<>(shell.variables());
     // Compose needs no engine to read files, but would still log in to an ssh:// host.
     if (sources.scan().texts().values().stream().noneMatch(text -> text.contains("DOCKER_HOST"))) {
       variables.put("DOCKER_HOST", "unix:///dev/null");
       variables.remove("DOCKER_TLS_VERIFY");
     }
-    Shell inProject = new Shell(sources.directory(), variables, shell.input());
+    ProcessContext inProject = new ProcessContext(sources.directory(), variables, shell.input());
     for (List<String> program : programs) {
       ToolOutput version =
           inProject.run(
@@ -55,7 +57,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     sources.composeFiles().forEach(file -> options.add("--file=" + file));
     ObjectNode model = config(stack, options, sources.envFiles(), "json", warn);
     // Compose prints keys that start with x- only as YAML.
-    if (!legacy && (mayHaveClusterVolumes(model) || mayHaveServiceKeys())) {
+    if (!isVersion1 && (mayHaveClusterVolumes(model) || mayHaveSkepExtensions())) {
       ObjectNode yaml = config(stack, options, sources.envFiles(), "yaml", _ -> {});
       ClusterSpecs.copy(yaml, model);
       for (Map.Entry<String, JsonNode> service : model.path("services").properties()) {
@@ -67,11 +69,11 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
                 entry -> ((ObjectNode) service.getValue()).set(entry.getKey(), entry.getValue()));
       }
     }
-    return legacy ? LegacyModel.toLongSyntax(model, profiles) : model;
+    return isVersion1 ? ComposeV1Model.toLongSyntax(model, profiles) : model;
   }
 
-  private boolean mayHaveServiceKeys() {
-    return sources.scan().texts().values().stream().anyMatch(SERVICE_KEY.asPredicate());
+  private boolean mayHaveSkepExtensions() {
+    return sources.scan().texts().values().stream().anyMatch(SKEP_EXTENSION.asPredicate());
   }
 
   private boolean mayHaveClusterVolumes(JsonNode model) {
@@ -114,7 +116,7 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     command.add("--project-name=" + projectName(stack));
     command.add("--project-directory=" + sources.directory());
     command.addAll(options);
-    if (legacy) {
+    if (isVersion1) {
       Path joined = sources.writeTempFile("joined.env", String.join("\n", envFiles.values()));
       command.addAll(List.of("--env-file=" + joined, "config"));
     } else {
@@ -136,14 +138,14 @@ record ComposeTool(Shell shell, Sources sources, List<String> program, boolean l
     }
     if (!output.succeeded()) {
       output.messages().stream()
-          .filter(line -> !legacy && line.contains("variable is not set"))
+          .filter(line -> !isVersion1 && line.contains("variable is not set"))
           .forEach(warn);
       throw new IOException(
-          legacy
+          isVersion1
               ? "docker-compose 1: "
                   + output.failure()
                   + " (for newer keys, "
-                  + Shell.INSTALL_COMPOSE_HINT
+                  + ProcessContext.INSTALL_COMPOSE_HINT
                   + ")"
               : "docker compose config: " + output.failure());
     }

@@ -43,7 +43,7 @@ final class DockerBuild {
       } else if (!key.equals("context") && !key.startsWith("x-")) {
         throw new IOException(
             "services.%s.build.%s needs Compose; %s"
-                .formatted(name, key, Shell.INSTALL_COMPOSE_HINT));
+                .formatted(name, key, ProcessContext.INSTALL_COMPOSE_HINT));
       }
     }
     arguments.addAll(List.of("--", context));

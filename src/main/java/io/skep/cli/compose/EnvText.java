@@ -45,7 +45,7 @@ final class EnvText {
   }
 
   /** Returns the values that have no escape and refer to no variable. */
-  static Map<String, String> plainValues(String text) {
+  static Map<String, String> literalValues(String text) {
     Map<String, String> values = new HashMap<>();
     text.lines()
         .map(PLAIN_ASSIGNMENT::matcher)
@@ -60,7 +60,7 @@ final class EnvText {
     return values;
   }
 
-  /** Returns the number of the first line that {@link #plainValues} cannot parse. */
+  /** Returns the number of the first line that {@link #literalValues} cannot parse. */
   static Optional<Integer> firstComplexLine(String text) {
     List<String> lines = text.lines().toList();
     return IntStream.range(0, lines.size())

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class ImageBuilder {
   private final Builds builds;
   private final String project;
-  private final Shell shell;
+  private final ProcessContext shell;
 
   /** The command that runs Compose 2 or later; empty if it is not installed. */
   private final List<String> compose;
@@ -35,7 +35,7 @@ public final class ImageBuilder {
   ImageBuilder(
       Builds builds,
       String project,
-      Shell shell,
+      ProcessContext shell,
       List<String> compose,
       Map<String, String> envFileVariables) {
     this.builds = builds;
@@ -51,7 +51,7 @@ public final class ImageBuilder {
   }
 
   /** Returns the images whose names were generated, and which are therefore in no registry. */
-  public Set<String> unnamedImages() {
+  public Set<String> generatedImageNames() {
     return builds.generatedNames();
   }
 
@@ -127,7 +127,7 @@ public final class ImageBuilder {
     if (compose.isEmpty()) {
       return DockerBuild.command(
           shell
-              .find("docker")
+              .findOnPath("docker")
               .orElseThrow(() -> new IOException("--build needs the Docker CLI on the PATH")),
           name,
           service);
@@ -158,10 +158,15 @@ public final class ImageBuilder {
     String script =
         Stream.concat(
                 exported.entrySet().stream()
-                    .map(each -> "export " + each.getKey() + "=" + Shell.quoted(each.getValue())),
+                    .map(
+                        each ->
+                            "export "
+                                + each.getKey()
+                                + "="
+                                + ProcessContext.shellQuoted(each.getValue())),
                 Stream.of(
                     command.stream()
-                        .map(Shell::quoted)
+                        .map(ProcessContext::shellQuoted)
                         .collect(Collectors.joining(" ", "exec ", " >&2 </dev/null\n"))))
             .collect(Collectors.joining("\n"));
     Process process = tool.start();

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * @param includedValues by secret key, the values from the env files of included Compose files
  */
 record PayloadReader(
-    Shell shell,
+    ProcessContext shell,
     Map<String, String> variables,
     Map<String, String> includedValues,
     Consumer<String> warn) {
@@ -88,12 +88,14 @@ record PayloadReader(
   private Optional<String> readFile(ObjectNode declared, String section) throws IOException {
     Path file = shell.resolve(declared.path("file").asText().replace("$$", "$"));
     int maxBytes =
-        section.equals("secrets") ? PayloadSpecs.SECRET_LIMIT : PayloadSpecs.CONFIG_LIMIT;
+        section.equals("secrets")
+            ? PayloadSpecs.SECRET_LIMIT_BYTES
+            : PayloadSpecs.CONFIG_LIMIT_BYTES;
     boolean isDirectory = Files.isDirectory(file);
     byte[] bytes = isDirectory ? new byte[0] : read(file, maxBytes);
     if (bytes.length == 0 || bytes.length == maxBytes) {
       declared.put(
-          PayloadFile.UNSENT,
+          PayloadFile.UNSENT_REASON,
           isDirectory
               ? "is a directory"
               : bytes.length == 0 ? "is empty" : "has %d KiB or more".formatted(maxBytes / 1024));

@@ -21,7 +21,7 @@ final class ProjectOrigins {
   private ProjectOrigins() {}
 
   /** The name comes from COMPOSE_PROJECT_NAME, else from the files, else from their directory. */
-  static void addTo(ObjectNode model, Sources sources, UnaryOperator<String> variable) {
+  static void addTo(ObjectNode model, ComposeSources sources, UnaryOperator<String> variable) {
     String fromEnvironment = variable.apply("COMPOSE_PROJECT_NAME");
     String declared = expandVariables(sources.scan().declaredName(), variable);
     String directory = sources.withOriginalPaths(sources.directory().toString());

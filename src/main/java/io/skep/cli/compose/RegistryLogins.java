@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 
 /** The logins of {@code docker login}, from Docker's configuration and its credential helpers. */
 public final class RegistryLogins {
-  private final Shell shell;
+  private final ProcessContext shell;
   private final Consumer<String> warn;
   private final DockerConfig config;
   private final DockerConfig environmentConfig;
 
-  RegistryLogins(Shell shell, Consumer<String> warn) throws IOException {
+  RegistryLogins(ProcessContext shell, Consumer<String> warn) throws IOException {
     this.shell = shell;
     this.warn = warn;
     String home = shell.variables().getOrDefault("HOME", System.getProperty("user.home"));
@@ -47,7 +47,7 @@ public final class RegistryLogins {
 
   /** Returns {@code X-Registry-Auth} values for these images, with the current user's logins. */
   public static ObjectNode of(Stream<String> images, Consumer<String> warn) throws IOException {
-    return new RegistryLogins(Shell.current(), warn).of(images);
+    return new RegistryLogins(ProcessContext.current(), warn).of(images);
   }
 
   private ObjectNode of(Stream<String> names) throws IOException {
@@ -57,9 +57,11 @@ public final class RegistryLogins {
     ObjectNode headers = PlainJson.MAPPER.createObjectNode();
     for (Map.Entry<String, List<String>> registry : images.entrySet()) {
       String server = registry.getKey();
-      Optional<String> inlineLogin = environmentConfig.inlineLogin(server);
+      Optional<String> inlineLogin = environmentConfig.inlineAuthHeader(server);
       Optional<String> login =
-          inlineLogin.isPresent() ? inlineLogin : config.login(server, this::runCredentialHelper);
+          inlineLogin.isPresent()
+              ? inlineLogin
+              : config.authHeader(server, this::runCredentialHelper);
       if (login.isEmpty()) {
         warn.accept(
             "no login for "
@@ -75,7 +77,7 @@ public final class RegistryLogins {
   private Optional<String> runCredentialHelper(String program, String server) throws IOException {
     String path =
         shell
-            .find(program)
+            .findOnPath(program)
             .orElseThrow(
                 () ->
                     new IOException(

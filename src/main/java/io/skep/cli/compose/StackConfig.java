@@ -31,9 +31,10 @@ final class StackConfig {
   }
 
   /** Returns empty if there is no Docker CLI with this command, which was added in version 23. */
-  static Optional<StackConfig> run(Shell shell, Sources sources, Map<String, String> variables)
+  static Optional<StackConfig> run(
+      ProcessContext shell, ComposeSources sources, Map<String, String> variables)
       throws IOException {
-    Optional<String> docker = shell.find("docker");
+    Optional<String> docker = shell.findOnPath("docker");
     if (docker.isEmpty()) {
       return Optional.empty();
     }
@@ -73,7 +74,7 @@ final class StackConfig {
     output.messages().stream()
         .map(DROPPED_ADDRESS::matcher)
         .filter(Matcher::matches)
-        .forEach(line -> dropped.add(LegacyModel.port(line.group(1))));
+        .forEach(line -> dropped.add(ComposeV1Model.port(line.group(1))));
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
       service.remove("env_file");

@@ -30,7 +30,7 @@ public final class Consent {
   private CommandSpec spec = CommandSpec.create();
 
   /** What a command does in a script that passes neither option. Scripts depend on this. */
-  public enum ScriptBehavior {
+  public enum ScriptDefault {
     ACTS,
     PREVIEWS,
     /** Asks if the script has a terminal, and otherwise acts. */
@@ -40,19 +40,19 @@ public final class Consent {
   }
 
   public PrintWriter previewWriter() {
-    return Terminal.text(spec);
+    return Terminal.textWriter(spec);
   }
 
   private boolean isJson() {
     return spec.commandLine().getParseResult().matchedOptionValue("--json", false);
   }
 
-  public boolean needsPreview(ScriptBehavior script) {
-    return dryRun || (!yes && (script != ScriptBehavior.ACTS || Caller.isPerson()));
+  public boolean needsPreview(ScriptDefault script) {
+    return dryRun || (!yes && (script != ScriptDefault.ACTS || CommandOrigin.isPerson()));
   }
 
   /** Whether to make the change. Throws {@link CommandFailed} on "no" or if nobody can answer. */
-  public boolean isGiven(String question, ScriptBehavior script) {
+  public boolean isConfirmed(String question, ScriptDefault script) {
     if (dryRun) {
       previewWriter().println("Nothing was changed.");
       return false;
@@ -62,9 +62,10 @@ public final class Consent {
     }
     boolean asks =
         switch (script) {
-          case ACTS -> Caller.isPerson();
-          case PREVIEWS -> Terminal.isAttached() && Caller.isPerson(); // not when piped to a pager
-          case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || Caller.isPerson();
+          case ACTS -> CommandOrigin.isPerson();
+          case PREVIEWS ->
+              Terminal.isAttached() && CommandOrigin.isPerson(); // not when piped to a pager
+          case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || CommandOrigin.isPerson();
         };
     if (asks) {
       if (!(Terminal.isAttached() ? agrees(previewWriter(), question) : agreesOnTty(question))) {
@@ -84,7 +85,7 @@ public final class Consent {
   }
 
   /** Previews "This will ACTION.", and returns whether to make the change. */
-  public boolean allows(String action, ScriptBehavior script) {
+  public boolean confirm(String action, ScriptDefault script) {
     if (needsPreview(script)) {
       previewWriter()
           .println(PlainText.line((dryRun ? "This would " : "This will ") + action + "."));
@@ -94,12 +95,12 @@ public final class Consent {
           .getOut()
           .println(PlainJson.MAPPER.createObjectNode().put("dryRun", true).put("action", action));
     }
-    return isGiven("Continue?", script);
+    return isConfirmed("Continue?", script);
   }
 
-  /** Like {@link #allows(String, ScriptBehavior)}, for a command that does not ask in a script. */
-  public boolean allows(String action) {
-    return allows(action, ScriptBehavior.ACTS);
+  /** Like {@link #confirm(String, ScriptDefault)}, for a command that does not ask in a script. */
+  public boolean confirm(String action) {
+    return confirm(action, ScriptDefault.ACTS);
   }
 
   /** Asks on the terminal, and returns whether the answer is yes; false without a terminal. */

@@ -113,20 +113,20 @@ public final class DeployCommand implements Callable<Integer> {
         new RolloutOptions.Target(
             stack,
             "/skep/v1/stacks/" + UrlText.encode(stack) + "/deploy",
-            builds::requireNamesUnchanged,
-            builds::assignNames),
+            builds::requireTagsUnchanged,
+            builds::tagImages),
         rollback.addTo(body),
         consent);
   }
 
-  private Optional<FileFormat> formatInSwarm() {
+  private Optional<FileFormat> defaultFormat() {
     return ComposeOptions.formatOf(deployedServices())
         .or(() -> Optional.of(FileFormat.COMPOSE).filter(_ -> takeOver))
         .or(
             () -> {
               try (ApiClient client = api.connect()) {
                 return Optional.of(FileFormat.STACK)
-                    .filter(_ -> !client.hasDefault(Default.COMPOSE_READING));
+                    .filter(_ -> !client.hasDefault(Default.COMPOSE_SEMANTICS));
               }
             });
   }
@@ -167,14 +167,16 @@ public final class DeployCommand implements Callable<Integer> {
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
     ComposeFiles files =
-        compose.onContext(api::useContextOfFiles).read(stack, this::formatInSwarm, warn);
+        compose.onContext(api::useContextOfFiles).read(stack, this::defaultFormat, warn);
     ObjectNode body =
         files
             .body()
             .put("commit", commit)
             .put("prune", prune)
             .put("keepDigests", resolve.equals("changed"));
-    if (body.at("/compose/services").valueStream().anyMatch(it -> it.has(TraefikRouters.KEY))) {
+    if (body.at("/compose/services")
+        .valueStream()
+        .anyMatch(it -> it.has(TraefikRouters.COMPOSE_KEY))) {
       try (ApiClient client = api.connect()) {
         client.require(Feature.HTTPS_KEY);
       }
@@ -188,9 +190,10 @@ public final class DeployCommand implements Callable<Integer> {
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", nodeId());
     }
-    Set<String> localImages = build ? files.builder().images() : files.builder().unnamedImages();
+    Set<String> localImages =
+        build ? files.builder().images() : files.builder().generatedImageNames();
     if (!localImages.isEmpty()) {
-      ObjectNode images = body.withObject(ImageDigests.HINTS);
+      ObjectNode images = body.withObject(ImageDigests.HINTS_POINTER);
       localImages.forEach(images.putArray("built")::add);
       if (build) {
         builds.run(files.builder(), images);
@@ -199,7 +202,7 @@ public final class DeployCommand implements Callable<Integer> {
       warn.accept("--build has no effect, as no service has build");
     }
     if (resolve.equals("never")) {
-      body.withObject(ImageDigests.HINTS).put("resolve", false);
+      body.withObject(ImageDigests.HINTS_POINTER).put("resolve", false);
     } else {
       try (ApiClient client = api.connect()) {
         ImageDigests.addTo(body, client, localImages);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
 import io.skep.cli.output.TimeText;
@@ -96,7 +96,7 @@ public final class DeploymentCommands {
       @Mixin ApiClientOptions api,
       @Parameters(paramLabel = "DEPLOYMENT", description = DEPLOYMENT_HELP) String idOrStack) {
     try (ApiClient client = api.connect()) {
-      JsonNode found = new DeploymentWatch(client, Terminal.text(spec)).find(idOrStack);
+      JsonNode found = new DeploymentWatch(client, Terminal.textWriter(spec)).find(idOrStack);
       return DeploymentWatch.exitCode(follow(api, client, found));
     }
   }
@@ -117,12 +117,12 @@ public final class DeploymentCommands {
           boolean noRollback) {
     try (ApiClient client = api.connect()) {
       String id = idOrStack;
-      if (consent.needsPreview(ScriptBehavior.ACTS)) { // ACTS: a script is not prompted
+      if (consent.needsPreview(ScriptDefault.ACTS)) { // ACTS: a script is not prompted
         JsonNode found = client.get(path(idOrStack));
         id = found.path("id").asText(); // A newer deployment may start during the prompt.
         table(List.of(found)).print(consent.previewWriter());
       }
-      if (!consent.allows(
+      if (!consent.confirm(
           "stop the deployment if it is under way, and "
               + (noRollback ? "leave the stack as it is" : "roll it back"))) {
         return 0;
@@ -145,7 +145,8 @@ public final class DeploymentCommands {
 
   private JsonNode follow(ApiClientOptions api, ApiClient client, JsonNode deployment) {
     JsonNode finished =
-        new DeploymentWatch(client, Terminal.text(spec)).awaitEnd(deployment.path("id").asText());
+        new DeploymentWatch(client, Terminal.textWriter(spec))
+            .awaitEnd(deployment.path("id").asText());
     api.print(spec, finished, _ -> {});
     return finished;
   }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /** Resolves a stack's image tags to digests, by having the manager's engine query registries. */
 final class ImageDigests {
   /** The JSON pointer to the client's hints about images in a deploy request. */
-  static final String HINTS = "/compose/x-skep-images";
+  static final String HINTS_POINTER = "/compose/x-skep-images";
 
   /** Guards against a hung engine; a working one times out on the registry sooner. */
   private static final int LOOKUP_TIMEOUT_SECONDS = 60;
@@ -56,7 +56,7 @@ final class ImageDigests {
     ObjectNode images = body.putObject("images");
     lookups.forEach(
         (image, lookup) ->
-            (lookup.join().isTextual() ? body.withObject(HINTS + "/refused") : images)
+            (lookup.join().isTextual() ? body.withObject(HINTS_POINTER + "/refused") : images)
                 .set(image, lookup.join()));
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.ServiceNames;
-import io.skep.cli.client.ServiceNames.Match;
+import io.skep.cli.client.ServiceNames.SelectedService;
 import io.skep.cli.consent.Consent;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
@@ -57,12 +57,13 @@ public abstract class OperationCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Map<String, List<Match>> stacks;
+    Map<String, List<SelectedService>> stacks;
     try (ApiClient client = api.connect()) {
       stacks =
           names.resolve(client).stream()
               .collect(
-                  Collectors.groupingBy(Match::stack, LinkedHashMap::new, Collectors.toList()));
+                  Collectors.groupingBy(
+                      SelectedService::stack, LinkedHashMap::new, Collectors.toList()));
     }
     int worstExitCode = 0;
     for (var each : stacks.entrySet()) {
@@ -71,10 +72,10 @@ public abstract class OperationCommand implements Callable<Integer> {
     return worstExitCode;
   }
 
-  private int run(String stack, List<Match> services) {
+  private int run(String stack, List<SelectedService> services) {
     ObjectNode body = PlainJson.MAPPER.createObjectNode();
-    if (services.stream().allMatch(Match::isNamed)) { // not selected by their stack
-      services.stream().map(Match::name).forEach(body.putArray("services")::add);
+    if (services.stream().allMatch(SelectedService::isNamed)) { // not selected by their stack
+      services.stream().map(SelectedService::name).forEach(body.putArray("services")::add);
     }
     String path = "/skep/v1/stacks/" + UrlText.encode(stack) + "/" + spec.name();
     return rollout.run(

@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.input.DurationText;
 import io.skep.model.json.PlainJson;
@@ -60,7 +60,7 @@ public final class RolloutOptions {
   @Option(
       names = "--wait",
       description = "wait until another deployment of the stack has ended, at most for --timeout")
-  boolean waits;
+  boolean waitsForOthers;
 
   /**
    * The stack, and the API path that starts its deployment.
@@ -123,7 +123,7 @@ public final class RolloutOptions {
     }
     boolean isNew = !result.path("blockedBy").asText().equals(blocked.group(1));
     result.put("blockedBy", blocked.group(1));
-    if (!waits || System.nanoTime() - deadline > 0) {
+    if (!waitsForOthers || System.nanoTime() - deadline > 0) {
       throw failure;
     }
     if (isNew) {
@@ -166,11 +166,11 @@ public final class RolloutOptions {
 
   private static boolean isConfirmed(Consent consent, JsonNode plan) {
     if (plan.has("operation")) {
-      return consent.isGiven("Continue?", ScriptBehavior.ACTS);
+      return consent.isConfirmed("Continue?", ScriptDefault.ACTS);
     }
     return plan.has("undoes")
-        ? consent.isGiven("Undo?", ScriptBehavior.PREVIEWS)
-        : consent.isGiven("Deploy?", ScriptBehavior.ASKS_OR_ACTS);
+        ? consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)
+        : consent.isConfirmed("Deploy?", ScriptDefault.ASKS_OR_ACTS);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

@@ -93,7 +93,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Fails if a name that was set early no longer points to this command's build. */
-  synchronized void requireNamesUnchanged() {
+  synchronized void requireTagsUnchanged() {
     try (ApiClient client = api.connect()) {
       for (String image : namedEarly) {
         if (!hasOwnBuild(client, image)) {
@@ -106,7 +106,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Gives the builds their regular names for good, unless this is a dry run. */
-  synchronized void assignNames() {
+  synchronized void tagImages() {
     if (isDryRun) {
       return;
     }
@@ -158,7 +158,7 @@ final class StackBuild implements AutoCloseable {
           .valueStream()
           .flatMap(found -> found.path("RepoTags").valueStream())
           .map(JsonNode::asText)
-          .filter(name -> BuildTag.isBefore(name, cutoff))
+          .filter(name -> BuildTag.wasStartedBefore(name, cutoff))
           .forEach(name -> untag(client, name));
     }
   }
@@ -193,16 +193,17 @@ final class StackBuild implements AutoCloseable {
   /** Whether all managers support build tags, since any may lead. Throws for one before 0.4.0. */
   private boolean supportsBuildTags(ApiClient client) {
     JsonNode upgrade = client.get("/skep/v1/upgrade");
-    if (!Feature.IMAGE_SENDING.isIn(upgrade.path("newest").asInt())) { // its newest storage format
+    if (!Feature.IMAGE_SENDING.existsInFormat(
+        upgrade.path("newest").asInt())) { // its newest storage format
       throw new CommandFailed(
           "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
     }
-    return Feature.BUILD_TAGS.isIn(upgrade.path("newest").asInt())
+    return Feature.BUILD_TAGS.existsInFormat(upgrade.path("newest").asInt())
         && upgrade
             .path("nodes")
             .valueStream()
             .filter(node -> node.path("role").asText().equals("manager"))
-            .allMatch(node -> Feature.BUILD_TAGS.isIn(node.path("format").asInt()));
+            .allMatch(node -> Feature.BUILD_TAGS.existsInFormat(node.path("format").asInt()));
   }
 
   private String buildTag(String image) {

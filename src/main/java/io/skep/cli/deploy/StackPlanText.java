@@ -78,10 +78,10 @@ final class StackPlanText {
   }
 
   /** Prints the steps other than services that come before, or after, the services. */
-  private static void printObjects(PrintWriter out, JsonNode plan, boolean removed) {
+  private static void printObjects(PrintWriter out, JsonNode plan, boolean afterServices) {
     for (JsonNode object : plan.path("objects")) {
       String action = object.path("action").asText();
-      if (action.matches("remove|start") == removed) {
+      if (action.matches("remove|start") == afterServices) {
         printRow(
             out,
             action,

@@ -23,7 +23,7 @@ record Checkout(Path root) {
           "deploy/example/https/compose.yaml");
 
   /** Returns the checkout that the launcher script passed; empty for an installed command. */
-  static Optional<Checkout> ofLauncher() {
+  static Optional<Checkout> fromLauncher() {
     return Optional.ofNullable(System.getProperty("skep.checkout"))
         .map(Path::of)
         .map(Checkout::new);

@@ -26,7 +26,7 @@ final class FailoverClient {
     this.hosts = new ArrayList<>(hosts);
   }
 
-  RemoteHost current() {
+  RemoteHost lastResponder() {
     return hosts.getFirst();
   }
 
@@ -34,13 +34,13 @@ final class FailoverClient {
   <T> T call(Function<ApiClient, T> requests) {
     // Polls until the lambda returns an empty string; any other string describes the problem.
     List<T> result = new ArrayList<>();
-    Waiting.require(
+    HostPolling.pollOrFail(
         RESPONSE_TIMEOUT,
         () -> {
           List<String> problems = new ArrayList<>();
           while (problems.size() < hosts.size()) {
             try {
-              result.add(current().call(requests));
+              result.add(lastResponder().call(requests));
               return "";
             } catch (CommandFailed failure) {
               if (!TRANSIENT_STATUSES.contains(failure.status())) {
@@ -84,7 +84,7 @@ final class FailoverClient {
   /** Demotes and removes a node that is down. */
   void removeNode(ListedNode node) {
     updateNode(node.id(), spec -> spec.put("Role", "worker"));
-    Waiting.require(
+    HostPolling.pollOrFail(
         RESPONSE_TIMEOUT,
         () ->
             get("/nodes/" + node.id()).has("ManagerStatus")

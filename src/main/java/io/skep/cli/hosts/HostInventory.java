@@ -65,13 +65,13 @@ final class HostInventory implements AutoCloseable {
         notes.add("Left out: " + failure.getMessage());
       }
     }
-    List<HostFacts> inspected = Waiting.inParallel(reached, RemoteHost::inspect);
+    List<HostFacts> inspected = HostPolling.inParallel(reached, RemoteHost::inspect);
     IntStream.range(0, reached.size())
         .forEach(i -> factsByHost.put(reached.get(i), inspected.get(i)));
     findSwarm();
     Swarm currentSwarm = swarm;
     if (existingContext != null
-        && (currentSwarm == null || !currentSwarm.id().equals(existingContext.swarm()))) {
+        && (currentSwarm == null || !currentSwarm.id().equals(existingContext.swarmId()))) {
       // The context's swarm was not found. Go on only if the user is setting its hosts up anew.
       boolean isRebuilt =
           currentSwarm == null
@@ -87,10 +87,10 @@ final class HostInventory implements AutoCloseable {
     }
     factsByHost.forEach(
         (host, facts) -> {
-          if (!named.contains(host.address()) && !facts.has(HostFacts.NODE)) {
+          if (!named.contains(host.address()) && !facts.has(HostFacts.NODE_ID)) {
             notes.add(
                 "Left out: "
-                    + host.login()
+                    + host.userAndHost()
                     + ": it has left the swarm, or its Docker or Skep does not answer");
           }
         });
@@ -107,7 +107,7 @@ final class HostInventory implements AutoCloseable {
                 !named.contains(each.getKey().address())
                     && (bootIds.contains(each.getValue().get("boot"))
                         || currentSwarm == null
-                        || currentSwarm.node(each.getValue().get(HostFacts.NODE)).isEmpty()));
+                        || currentSwarm.node(each.getValue().get(HostFacts.NODE_ID)).isEmpty()));
   }
 
   private void findSwarm() {
@@ -138,7 +138,7 @@ final class HostInventory implements AutoCloseable {
       HostFacts before = facts(host);
       RemoteHost prober =
           managers != null
-              ? managers.current()
+              ? managers.lastResponder()
               : hosts.get((hosts.indexOf(host) + 1) % hosts.size());
       List<IpAddress> addresses =
           choice.hosts().contains(before) ? choice.addressesToProbe(before) : List.of();
@@ -148,7 +148,7 @@ final class HostInventory implements AutoCloseable {
                 "ssh-keyscan -T 3 -t ed25519,ecdsa -p %d %s 2>/dev/null; true"
                     .formatted(host.shell().serverPort(), address));
         if (before.all("host-key").stream().anyMatch(keys::contains)) {
-          factsByHost.put(host, facts(host).with(HostFacts.REACHED_AT, address.text()));
+          factsByHost.put(host, facts(host).withValue(HostFacts.REACHED_AT, address.text()));
         }
       }
     }
@@ -189,7 +189,7 @@ final class HostInventory implements AutoCloseable {
 
   RemoteHost host(HostFacts facts) {
     return factsByHost.keySet().stream()
-        .filter(it -> it.login().equals(facts.login()))
+        .filter(it -> it.userAndHost().equals(facts.userAndHost()))
         .findFirst()
         .orElseThrow();
   }

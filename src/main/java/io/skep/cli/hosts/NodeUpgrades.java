@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
-import io.skep.cli.hosts.PackageOptions.Prepared;
+import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.hosts.PackageOptions.StagedPackage;
 import io.skep.cli.output.Table;
 import io.skep.membership.hosts.HostFacts;
 import io.skep.membership.hosts.ListedNode;
@@ -42,7 +42,7 @@ public record NodeUpgrades(
         new RollingMaintenance(options, maintenanceOptions, consent.previewWriter())) {
       List<ListedNode> named = maintenance.selectNodes(names);
       List<HostFacts> inspected =
-          Waiting.inParallel(named, node -> maintenance.host(node).inspect());
+          HostPolling.inParallel(named, node -> maintenance.host(node).inspect());
       Map<String, HostFacts> facts = new HashMap<>();
       IntStream.range(0, named.size()).forEach(i -> facts.put(named.get(i).id(), inspected.get(i)));
       Function<ListedNode, HostFacts> factsOf =
@@ -55,7 +55,7 @@ public record NodeUpgrades(
               .toList();
       if (!chosen.isEmpty()) {
         printPlan(maintenance, chosen, factsOf);
-        if (!consent.isGiven("Upgrade them?", ScriptBehavior.ASKS_OR_FAILS)) {
+        if (!consent.isConfirmed("Upgrade them?", ScriptDefault.ASKS_OR_FAILS)) {
           options.print(spec, maintenance.toJson(chosen, true), _ -> {});
           return 0;
         }
@@ -73,7 +73,7 @@ public record NodeUpgrades(
       throw new CommandFailed(
           node.name() + " has not got Skep from the Debian package; upgrade it by hand");
     }
-    if (host.get("skep").equals(Release.FIRST.version())) {
+    if (host.get("skep").equals(Release.V0_1.version())) {
       throw new CommandFailed(
           node.name() + " has Skep 0.1.0, which needs the procedure in the manual");
     }
@@ -97,9 +97,9 @@ public record NodeUpgrades(
         node ->
             table.add(
                 node.name() + (node.isLeader() ? " (leader)" : ""),
-                maintenance.host(node).login(),
+                maintenance.host(node).userAndHost(),
                 facts.apply(node).get("skep"),
-                packages.describe(facts.apply(node))));
+                packages.describePackage(facts.apply(node))));
     table.print(consent.previewWriter());
     maintenance.printLine("The swarm is backed up first. Containers keep running.");
     maintenance.printWarnings(chosen);
@@ -112,20 +112,20 @@ public record NodeUpgrades(
       Function<ListedNode, HostFacts> facts) {
     packages.buildMissing(chosen.stream().map(facts).toList(), maintenance::printLine);
     maintenance.printLine("Bringing the package to the hosts");
-    Map<String, Prepared> prepared = new HashMap<>();
-    List<Prepared> all =
-        Waiting.inParallel(
+    Map<String, StagedPackage> prepared = new HashMap<>();
+    List<StagedPackage> all =
+        HostPolling.inParallel(
             chosen, node -> packages.prepare(maintenance.host(node), facts.apply(node)));
     IntStream.range(0, all.size()).forEach(i -> prepared.put(chosen.get(i).id(), all.get(i)));
     int format = maintenance.managers().get("/skep/v1/upgrade").path("format").asInt();
-    for (Prepared each : all) {
-      if (each.release().format() < Math.max(format, Release.THIRD.format())) {
+    for (StagedPackage each : all) {
+      if (each.release().format() < Math.max(format, Release.V0_3.format())) {
         throw new CommandFailed(
             "nothing was installed: this swarm cannot go back to Skep %s; see skep upgrade"
                 .formatted(each.version()));
       }
     }
-    Function<ListedNode, Prepared> packageOf =
+    Function<ListedNode, StagedPackage> packageOf =
         node -> Objects.requireNonNull(prepared.get(node.id()));
     List<ListedNode> pending =
         chosen.stream()
@@ -136,7 +136,7 @@ public record NodeUpgrades(
             .toList();
     if (pending.stream().anyMatch(node -> !node.isUnderMaintenance())) {
       new SwarmBackups(maintenance.context(), maintenance::printLine)
-          .backUpNow(maintenance.managers().current());
+          .backUpNow(maintenance.managers().lastResponder());
     }
     maintenance.forEachNode(
         pending,
@@ -146,7 +146,7 @@ public record NodeUpgrades(
   }
 
   private static void install(
-      RollingMaintenance maintenance, ListedNode node, Prepared prepared, HostFacts before) {
+      RollingMaintenance maintenance, ListedNode node, StagedPackage prepared, HostFacts before) {
     RemoteHost host = maintenance.host(node);
     List<String> services =
         maintenance.tasks(node).map(task -> task.path("ServiceID").asText()).distinct().toList();
@@ -157,7 +157,7 @@ public record NodeUpgrades(
             .path("nodes")
             .valueStream()
             .filter(it -> it.path("role").asText().equals("manager"))
-            .allMatch(it -> Feature.MAINTENANCE.isIn(it.path("format").asInt()));
+            .allMatch(it -> Feature.MAINTENANCE.existsInFormat(it.path("format").asInt()));
     // Managers without maintenance mode would reschedule tasks away from their data if the install
     // fails, unless a label forbids it. Without a quorum, no task is rescheduled.
     boolean needsLabels =
@@ -210,7 +210,7 @@ public record NodeUpgrades(
       var _ =
           maintenance
               .managers()
-              .current()
+              .lastResponder()
               .call(
                   api ->
                       api.post(

@@ -47,14 +47,14 @@ public final class PackageOptions {
   private @Nullable Path keyFile;
 
   private final Map<String, PackageFile> files = new ConcurrentHashMap<>();
-  private final Optional<Checkout> checkout = Checkout.ofLauncher();
+  private final Optional<Checkout> checkout = Checkout.fromLauncher();
   private byte[] key = {};
 
   /**
    * A package that a host can install without further downloads. {@code argument} is the name or
    * file to pass to apt; {@code sha256} is empty for a package from a repository.
    */
-  record Prepared(String argument, String version, String sha256) {
+  record StagedPackage(String argument, String version, String sha256) {
     boolean isInstalledOn(HostFacts host) {
       return host.get("skep").equals(version)
           && (sha256.isEmpty() || host.get("package-sum").equals(sha256));
@@ -134,14 +134,15 @@ public final class PackageOptions {
   Optional<String> whyUnavailable(HostFacts host) {
     if (!paths.isEmpty()) {
       return Optional.of(
-              host.login() + ": no --package is for its architecture, " + host.get("arch"))
+              host.userAndHost() + ": no --package is for its architecture, " + host.get("arch"))
           .filter(_ -> packageFor(host).isEmpty());
     }
-    return Optional.of(host.login() + ": apt knows no package skep; give --package or --apt-source")
+    return Optional.of(
+            host.userAndHost() + ": apt knows no package skep; give --package or --apt-source")
         .filter(_ -> !buildsFromCheckout() && source.isEmpty() && !host.has("apt-candidate"));
   }
 
-  String describe(HostFacts host) {
+  String describePackage(HostFacts host) {
     return packageFor(host)
         .map(file -> "Skep " + file.version())
         .orElse(
@@ -155,8 +156,8 @@ public final class PackageOptions {
     return packageFor(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
   }
 
-  private static Prepared prepared(PackageFile file) {
-    return new Prepared(REMOTE_PATH, file.version(), file.sha256());
+  private static StagedPackage prepared(PackageFile file) {
+    return new StagedPackage(REMOTE_PATH, file.version(), file.sha256());
   }
 
   void buildMissing(List<HostFacts> hosts, Consumer<String> progress) {
@@ -170,14 +171,14 @@ public final class PackageOptions {
   }
 
   /** Downloads the package and its dependencies to a host, without installing anything. */
-  Prepared prepare(RemoteHost host, HostFacts facts) {
+  StagedPackage prepare(RemoteHost host, HostFacts facts) {
     PackageFile file = packageFor(facts).orElse(null);
     if (file == null) {
       if (!source.isEmpty()) {
         host.runPackageScript(
             "add_source " + RemoteHost.quoted(source), new ByteArrayInputStream(key));
       }
-      return new Prepared(
+      return new StagedPackage(
           "skep", host.runPackageScript("prepare skep").replaceFirst("^skep ", "").strip(), "");
     }
     if (host.runPackageScript("! has_file " + file.sha256() + " || echo yes").isBlank()) {

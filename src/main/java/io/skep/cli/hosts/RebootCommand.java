@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.Table;
 import io.skep.membership.hosts.ListedNode;
 import io.skep.membership.hosts.RebootMark;
@@ -55,12 +55,13 @@ public final class RebootCommand implements Callable<Integer> {
       List<ListedNode> named = maintenance.selectNodes(names);
       List<ListedNode> marked =
           named.stream()
-              .filter(node -> RebootMark.of(node).filter(mark -> mark.isResumedAt(now)).isPresent())
+              .filter(
+                  node -> RebootMark.of(node).filter(mark -> mark.isResumableAt(now)).isPresent())
               .toList();
       List<ListedNode> chosen = marked.isEmpty() || !names.isEmpty() ? named : marked;
       requireRebootable(maintenance, chosen);
       printPlan(maintenance, chosen, !marked.isEmpty());
-      if (!consent.isGiven("Reboot them?", ScriptBehavior.ASKS_OR_FAILS)) {
+      if (!consent.isConfirmed("Reboot them?", ScriptDefault.ASKS_OR_FAILS)) {
         options.print(spec, maintenance.toJson(chosen, true), _ -> {});
         return 0;
       }
@@ -94,7 +95,7 @@ public final class RebootCommand implements Callable<Integer> {
   private static void requireRebootable(RollingMaintenance maintenance, List<ListedNode> chosen) {
     for (JsonNode node : maintenance.managers().get("/skep/v1/upgrade").path("nodes")) {
       if (node.path("role").asText().equals("manager")
-          && !Feature.MAINTENANCE.isIn(node.path("format").asInt())) {
+          && !Feature.MAINTENANCE.existsInFormat(node.path("format").asInt())) {
         throw new CommandFailed(
             "the manager %s has Skep %s, which would not keep data with their host; run skep upgrade nodes first"
                 .formatted(node.path("node").asText(), node.path("version").asText()));
@@ -120,7 +121,7 @@ public final class RebootCommand implements Callable<Integer> {
     for (ListedNode node : chosen) {
       table.add(
           node.name() + (node.isLeader() ? " (leader)" : ""),
-          maintenance.host(node).login(),
+          maintenance.host(node).userAndHost(),
           volumes
               .valueStream()
               .filter(it -> it.at("/node/id").asText().equals(node.id()))
@@ -141,7 +142,7 @@ public final class RebootCommand implements Callable<Integer> {
         .managers()
         .updateNode(
             node.id(),
-            spec -> spec.withObjectProperty("Labels").put(RebootMark.LABEL, mark.text()));
+            spec -> spec.withObjectProperty("Labels").put(RebootMark.LABEL, mark.labelValue()));
   }
 
   /**
@@ -171,7 +172,7 @@ public final class RebootCommand implements Callable<Integer> {
       maintenance.printLine(node.name() + ": rebooting");
       host.run(
           "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot");
-      Waiting.require(maintenance.timeout(), () -> checkRebooted(host, savedMark.bootId()));
+      HostPolling.pollOrFail(maintenance.timeout(), () -> checkRebooted(host, savedMark.bootId()));
     }
   }
 
@@ -192,7 +193,7 @@ public final class RebootCommand implements Callable<Integer> {
                 spec.put("Availability", "drain")
                     .withObjectProperty("Labels")
                     .put(DrainDeadline.ONCE_LABEL, "never"));
-    Waiting.require(
+    HostPolling.pollOrFail(
         maintenance.timeout(),
         () ->
             maintenance
@@ -213,7 +214,7 @@ public final class RebootCommand implements Callable<Integer> {
   /** Polls once; returns why the host does not count as rebooted yet, or "" if it does. */
   private static String checkRebooted(RemoteHost host, String oldBootId) {
     host.shell().disconnect();
-    Waiting.pause(LOGIN_INTERVAL);
+    HostPolling.pause(LOGIN_INTERVAL);
     try {
       host.open();
       return host.run(READ_BOOT_ID).strip().equals(oldBootId) ? "it has not rebooted" : "";

@@ -42,8 +42,8 @@ final class RemoteHost implements AutoCloseable {
     return address;
   }
 
-  String login() {
-    return address.login();
+  String userAndHost() {
+    return address.userAndHost();
   }
 
   RootShell shell() {
@@ -68,12 +68,12 @@ final class RemoteHost implements AutoCloseable {
 
   private Optional<String> askPassword() {
     return Optional.ofNullable(Terminal.isAttached() ? System.console() : null)
-        .map((Console console) -> console.readPassword("Password for sudo on %s: ", login()))
+        .map((Console console) -> console.readPassword("Password for sudo on %s: ", userAndHost()))
         .map(String::valueOf);
   }
 
   CommandFailed failure(String message) {
-    return new CommandFailed(login() + ": " + message);
+    return new CommandFailed(userAndHost() + ": " + message);
   }
 
   static String quoted(String word) {
@@ -117,23 +117,23 @@ final class RemoteHost implements AutoCloseable {
 
   /** Collects facts about the host, without changing it. */
   HostFacts inspect() {
-    HostFacts facts = HostFacts.parse(login(), run(readResource("inspect.sh")));
+    HostFacts facts = HostFacts.parse(userAndHost(), run(readResource("inspect.sh")));
     long offset = facts.number("time") - Instant.now().getEpochSecond();
     facts =
         facts
-            .with(HostFacts.CLOCK_OFFSET, String.valueOf(offset))
-            .with(HostFacts.SSH_ADDRESS, shell.serverAddress());
+            .withValue(HostFacts.CLOCK_OFFSET, String.valueOf(offset))
+            .withValue(HostFacts.SSH_ADDRESS, shell.serverAddress());
     if (!facts.has("skep")) { // Skep is not installed
       return facts;
     }
     // A join started by an interrupted run may still be in progress.
     var _ =
-        Waiting.until(
+        HostPolling.pollUntilResolved(
             Duration.ofMinutes(2), () -> nodeState().equals("pending") ? "it is joining" : "");
     JsonNode swarm = swarmInfo();
     return facts
-        .with(HostFacts.NODE_STATE, swarm.path("LocalNodeState").asText())
-        .with(HostFacts.NODE, swarm.path("NodeID").asText());
+        .withValue(HostFacts.NODE_STATE, swarm.path("LocalNodeState").asText())
+        .withValue(HostFacts.NODE_ID, swarm.path("NodeID").asText());
   }
 
   /** Returns the {@code Swarm} object of {@code /info}; a missing node if the request fails. */
@@ -151,11 +151,11 @@ final class RemoteHost implements AutoCloseable {
 
   /** Waits until the daemon responds and has loaded its stored state. */
   void awaitDaemon() {
-    Waiting.require(
+    HostPolling.pollOrFail(
         DAEMON_START_TIMEOUT,
         () ->
             nodeState().matches("|pending")
-                ? login() + ": Skep does not answer; on the host, see: journalctl -u skep"
+                ? userAndHost() + ": Skep does not answer; on the host, see: journalctl -u skep"
                 : "");
   }
 
@@ -171,7 +171,9 @@ final class RemoteHost implements AutoCloseable {
     } catch (CommandFailed failure) {
       throw new CommandFailed(
           // 0: no HTTP response
-          login() + ": " + (failure.status() == 0 ? "Skep does not answer" : failure.getMessage()),
+          userAndHost()
+              + ": "
+              + (failure.status() == 0 ? "Skep does not answer" : failure.getMessage()),
           failure.status());
     }
   }

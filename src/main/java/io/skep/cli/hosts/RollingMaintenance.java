@@ -65,19 +65,19 @@ final class RollingMaintenance implements AutoCloseable {
     List<RemoteHost> reachable = new ArrayList<>();
     for (SwarmContext.Host contextHost : context.hosts()) {
       RemoteHost host = new RemoteHost(contextHost.address());
-      hosts.put(contextHost.node(), host);
+      hosts.put(contextHost.nodeId(), host);
       try {
         host.open();
         JsonNode info = host.swarmInfo();
         String node = info.path("NodeID").asText();
         if (info.path("LocalNodeState").asText().matches("inactive|active")
-            && !node.equals(contextHost.node())) {
+            && !node.equals(contextHost.nodeId())) {
           throw host.failure(
               "it is no longer the node that this context knows; run skep setup again");
         }
         reachable.add(info.path("ControlAvailable").asBoolean() ? 0 : reachable.size(), host);
       } catch (CommandFailed failure) {
-        unreachable.put(contextHost.node(), failure.getMessage());
+        unreachable.put(contextHost.nodeId(), failure.getMessage());
       }
     }
     if (reachable.isEmpty()) {
@@ -161,7 +161,7 @@ final class RollingMaintenance implements AutoCloseable {
     }
     if (chosen.stream().noneMatch(ListedNode::isUnderMaintenance)) {
       serviceCounts().stream()
-          .filter(count -> !count.isComplete() && count.alwaysRestarts())
+          .filter(count -> !count.runsAllTasks() && count.alwaysRestarts())
           .forEach(
               it ->
                   printLine(
@@ -231,7 +231,7 @@ final class RollingMaintenance implements AutoCloseable {
 
   /** Fails unless the node can be stopped safely. Call it again right before stopping the node. */
   void requireQuorumWithout(ListedNode node) {
-    Waiting.require(
+    HostPolling.pollOrFail(
         Collections.min(List.of(timeout, Duration.ofMinutes(1))),
         () ->
             MaintenanceOrder.reasonNotToStop(managers.node(node.id()), managers.nodes())
@@ -241,7 +241,7 @@ final class RollingMaintenance implements AutoCloseable {
   /** Waits until the node is active, and the managers know which of its containers run. */
   void awaitNode(ListedNode node) {
     RemoteHost host = host(node);
-    Waiting.require(
+    HostPolling.pollOrFail(
         timeout,
         () -> {
           String state = host.nodeState();
@@ -257,7 +257,7 @@ final class RollingMaintenance implements AutoCloseable {
               ? ""
               : "its daemon is not active; on the host, see: journalctl -u skep";
         });
-    Waiting.require(
+    HostPolling.pollOrFail(
         timeout,
         () ->
             managers.node(node.id()).isUp() && hasCurrentTaskStates(node)
@@ -292,7 +292,12 @@ final class RollingMaintenance implements AutoCloseable {
             Subcommand.run(
                 new OperationCommand.Start(),
                 out,
-                List.of("--host", managers.current().socket(), "--yes", "--service", count.name()));
+                List.of(
+                    "--host",
+                    managers.lastResponder().socket(),
+                    "--yes",
+                    "--service",
+                    count.name()));
       }
     }
   }
@@ -336,14 +341,14 @@ final class RollingMaintenance implements AutoCloseable {
                         .map(it -> it.name() + " is still being updated"))
                 .findFirst()
                 .orElse("");
-    Waiting.require(
+    HostPolling.pollOrFail(
         timeout,
         () -> {
           String now = problem.get();
           if (!now.isEmpty()) {
             return now;
           }
-          Waiting.pause(STABILITY_PERIOD);
+          HostPolling.pause(STABILITY_PERIOD);
           return problem.get();
         });
   }

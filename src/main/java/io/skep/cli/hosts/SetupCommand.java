@@ -10,7 +10,7 @@ import io.skep.cli.client.ProjectContext;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.tunnel.SshAddress;
 import io.skep.membership.hosts.IpAddress;
 import io.skep.membership.hosts.SetupPlan;
@@ -125,7 +125,7 @@ public final class SetupCommand implements Callable<Integer> {
     return logins.stream()
         .map(
             login ->
-                SshAddress.parseLogin(login)
+                SshAddress.parseUserAndHost(login)
                     .orElseThrow(
                         () ->
                             new CommandFailed(
@@ -204,12 +204,12 @@ public final class SetupCommand implements Callable<Integer> {
     for (SetupPlan.Step step : plan.steps()) {
       json.withArrayProperty("hosts")
           .addObject()
-          .put("login", step.host().login())
+          .put("login", step.host().userAndHost())
           .put("name", step.host().hostname())
           .put("address", step.address())
           .put("steps", planText.describeSteps(step));
     }
-    if (!consent.isGiven("Go on?", ScriptBehavior.ASKS_OR_FAILS)) {
+    if (!consent.isConfirmed("Go on?", ScriptDefault.ASKS_OR_FAILS)) {
       options.print(spec, json, _ -> {});
       return 0;
     }
@@ -218,7 +218,7 @@ public final class SetupCommand implements Callable<Integer> {
       FailoverClient swarm = run.run();
       run.checkNetwork(swarm);
       if (proxy != null) {
-        if (proxy.deploy(text, List.of("--host", swarm.current().socket(), "--yes")) != 0) {
+        if (proxy.deploy(text, List.of("--host", swarm.lastResponder().socket(), "--yes")) != 0) {
           throw new CommandFailed("the proxy could not be deployed");
         }
         run.checkNetwork(swarm); // Again: the proxy has added an encrypted network.

@@ -11,7 +11,7 @@ import io.skep.membership.hosts.HostFacts;
 import io.skep.membership.hosts.IpAddress;
 import io.skep.membership.hosts.ListedNode;
 import io.skep.membership.hosts.SetupPlan;
-import io.skep.membership.hosts.SetupPlan.Entry;
+import io.skep.membership.hosts.SetupPlan.JoinMode;
 import io.skep.membership.hosts.SetupPlan.Step;
 import io.skep.model.Feature;
 import io.skep.model.json.PlainJson;
@@ -61,15 +61,16 @@ final class SetupRun {
     out.flush();
   }
 
-  private List<Step> steps(Entry... entries) {
-    return plan.steps().stream().filter(step -> List.of(entries).contains(step.entry())).toList();
+  private List<Step> steps(JoinMode... modes) {
+    return plan.steps().stream().filter(step -> List.of(modes).contains(step.joinMode())).toList();
   }
 
   /** Creates or extends the swarm, and returns a client for its API. */
   FailoverClient run() {
     install();
-    steps(Entry.IS_MEMBER)
-        .forEach(step -> members.put(inventory.host(step.host()), step.host().get(HostFacts.NODE)));
+    steps(JoinMode.IS_MEMBER)
+        .forEach(
+            step -> members.put(inventory.host(step.host()), step.host().get(HostFacts.NODE_ID)));
     FailoverClient managers = inventory.managers().orElseGet(this::create);
     saveContext(managers);
     plan.removals().forEach(managers::removeNode);
@@ -80,15 +81,16 @@ final class SetupRun {
             .map(status -> status.path("Addr").asText())
             .toList();
     // Managers join one by one, because Raft adds one member at a time.
-    for (Step step : steps(Entry.JOINS_AS_MANAGER)) {
+    for (Step step : steps(JoinMode.JOINS_AS_MANAGER)) {
       members.put(
           inventory.host(step.host()), join(step, addresses, tokens.path("Manager").asText()));
       awaitNodes(managers);
       saveContext(managers);
     }
-    List<Step> workers = steps(Entry.JOINS_AS_WORKER);
+    List<Step> workers = steps(JoinMode.JOINS_AS_WORKER);
     List<String> ids =
-        Waiting.inParallel(workers, step -> join(step, addresses, tokens.path("Worker").asText()));
+        HostPolling.inParallel(
+            workers, step -> join(step, addresses, tokens.path("Worker").asText()));
     IntStream.range(0, ids.size())
         .forEach(i -> members.put(inventory.host(workers.get(i).host()), ids.get(i)));
     for (ListedNode node : plan.promotions()) {
@@ -107,20 +109,21 @@ final class SetupRun {
 
   /** Installs Docker and Skep. No host starts installing until all have the package. */
   private void install() {
-    List<Step> newHosts = steps(Entry.CREATES, Entry.JOINS_AS_MANAGER, Entry.JOINS_AS_WORKER);
+    List<Step> newHosts =
+        steps(JoinMode.CREATES, JoinMode.JOINS_AS_MANAGER, JoinMode.JOINS_AS_WORKER);
     List<HostFacts> withoutSkep =
         newHosts.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
     packages.buildMissing(withoutSkep, this::printLine);
     if (!withoutSkep.isEmpty()) {
       printLine("Bringing the package to the hosts");
     }
-    List<PackageOptions.Prepared> prepared =
-        Waiting.inParallel(withoutSkep, host -> packages.prepare(inventory.host(host), host));
+    List<PackageOptions.StagedPackage> prepared =
+        HostPolling.inParallel(withoutSkep, host -> packages.prepare(inventory.host(host), host));
     Stream.concat(
             prepared.stream(),
             newHosts.stream()
                 .filter(step -> step.host().has("skep"))
-                .map(step -> new PackageOptions.Prepared("", step.host().get("skep"), "")))
+                .map(step -> new PackageOptions.StagedPackage("", step.host().get("skep"), "")))
         .filter(
             each ->
                 !each.release().supports(Feature.DEFAULT_ENCRYPTION) && inventory.swarm() == null)
@@ -128,7 +131,7 @@ final class SetupRun {
         .ifPresent(this::handleOldRelease);
     SetupPlan.Swarm swarm = inventory.swarm();
     var _ =
-        Waiting.inParallel(
+        HostPolling.inParallel(
             plan.steps(),
             step -> {
               RemoteHost host = inventory.host(step.host());
@@ -155,7 +158,7 @@ final class SetupRun {
   }
 
   /** Warns or fails for a release that cannot give a new swarm the usual defaults. */
-  private void handleOldRelease(PackageOptions.Prepared old) {
+  private void handleOldRelease(PackageOptions.StagedPackage old) {
     if (plan.encrypts()) {
       throw new CommandFailed(
           "Skep %s cannot encrypt networks by default (expected for public addresses: 0.5.0 or later)"
@@ -176,10 +179,10 @@ final class SetupRun {
   }
 
   private FailoverClient create() {
-    Step step = steps(Entry.CREATES).getFirst();
+    Step step = steps(JoinMode.CREATES).getFirst();
     RemoteHost host = inventory.host(step.host());
     ObjectNode request = requestWithAddresses(step);
-    plan.swarmLabels().forEach(request.withObject("/Spec/Labels")::put);
+    plan.newSwarmLabels().forEach(request.withObject("/Spec/Labels")::put);
     members.put(host, host.call(api -> api.post("/swarm/init", request)).asText());
     printLine(step.host().hostname() + ": has created the swarm");
     return new FailoverClient(List.of(host));
@@ -195,7 +198,8 @@ final class SetupRun {
     } catch (CommandFailed failure) {
       // A slow join continues after its request has failed.
       var _ =
-          Waiting.until(NODE_TIMEOUT, () -> host.nodeState().equals("pending") ? "pending" : "");
+          HostPolling.pollUntilResolved(
+              NODE_TIMEOUT, () -> host.nodeState().equals("pending") ? "pending" : "");
       if (!host.nodeState().equals("active")) {
         throw new CommandFailed(
             failure.getMessage() + "; it must reach " + String.join(" or ", managers));
@@ -204,7 +208,7 @@ final class SetupRun {
     printLine(
         step.host().hostname()
             + ": has joined as a "
-            + (step.entry() == Entry.JOINS_AS_WORKER ? "worker" : "manager"));
+            + (step.joinMode() == JoinMode.JOINS_AS_WORKER ? "worker" : "manager"));
     return host.swarmInfo().path("NodeID").asText();
   }
 
@@ -212,11 +216,11 @@ final class SetupRun {
     Set<String> changed =
         Stream.concat(
                 members.entrySet().stream()
-                    .filter(each -> !inventory.facts(each.getKey()).has(HostFacts.NODE))
+                    .filter(each -> !inventory.facts(each.getKey()).has(HostFacts.NODE_ID))
                     .map(Map.Entry::getValue),
                 plan.promotions().stream().map(ListedNode::id))
             .collect(Collectors.toSet());
-    Waiting.require(
+    HostPolling.pollOrFail(
         NODE_TIMEOUT,
         () ->
             managers.nodes().stream()
@@ -236,14 +240,14 @@ final class SetupRun {
     Map<String, ListedNode> nodes =
         managers.nodes().stream().collect(Collectors.toMap(ListedNode::id, node -> node));
     Map<String, SwarmContext.Host> hosts = new LinkedHashMap<>();
-    inventory.previousHosts().forEach(host -> hosts.put(host.node(), host));
+    inventory.previousHosts().forEach(host -> hosts.put(host.nodeId(), host));
     members.forEach((host, id) -> hosts.put(id, new SwarmContext.Host(host.address(), id)));
     List<SwarmContext.Host> remaining =
         hosts.values().stream()
-            .filter(host -> nodes.containsKey(host.node()))
+            .filter(host -> nodes.containsKey(host.nodeId()))
             .sorted(
                 Comparator.comparing(
-                    host -> !Objects.requireNonNull(nodes.get(host.node())).isReachable()))
+                    host -> !Objects.requireNonNull(nodes.get(host.nodeId())).isReachable()))
             .toList();
     try {
       new SwarmContext(context, managers.get("/swarm").path("ID").asText(), remaining)
@@ -279,7 +283,7 @@ final class SetupRun {
             .collect(Collectors.toSet());
     ArrayNode faults = PlainJson.MAPPER.createArrayNode();
     String problem =
-        Waiting.until(
+        HostPolling.pollUntilResolved(
             NETWORK_TIMEOUT,
             () -> {
               JsonNode check = managers.get("/skep/v1/networks/check");

@@ -20,7 +20,7 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
         .forEach(
             step ->
                 table.add(
-                    step.host().login(),
+                    step.host().userAndHost(),
                     step.host().hostname(),
                     step.address(),
                     describeSteps(step)));
@@ -47,16 +47,16 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
 
   String describeSteps(Step step) {
     List<String> steps = new ArrayList<>();
-    if (step.entry() != SetupPlan.Entry.IS_MEMBER) {
+    if (step.joinMode() != SetupPlan.JoinMode.IS_MEMBER) {
       if (!step.host().has("engine")) {
         steps.add("install Docker");
       }
       if (!step.host().has("skep")) {
-        steps.add("install " + packages.describe(step.host()));
+        steps.add("install " + packages.describePackage(step.host()));
       }
     }
     steps.add(
-        switch (step.entry()) {
+        switch (step.joinMode()) {
           case CREATES -> "create the swarm";
           case JOINS_AS_MANAGER -> "join as a manager";
           case JOINS_AS_WORKER -> "join as a worker";
@@ -67,7 +67,7 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
 
   private void printFirewalls(PrintWriter out) {
     boolean hasJoins =
-        plan.steps().stream().anyMatch(step -> step.entry() != SetupPlan.Entry.IS_MEMBER);
+        plan.steps().stream().anyMatch(step -> step.joinMode() != SetupPlan.JoinMode.IS_MEMBER);
     if (hasJoins && (plan.steps().size() > 1 || !isNewSwarm)) {
       out.println(
           "Firewalls must allow these ports between the hosts: 2377, 2378, 7946/tcp and 4789, 4790/udp.");

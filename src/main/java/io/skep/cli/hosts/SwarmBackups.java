@@ -99,6 +99,6 @@ record SwarmBackups(String context, Consumer<String> progress) {
     } else {
       manager.run("systemctl start skep-backup.service");
     }
-    progress.accept("The swarm is backed up on " + manager.login());
+    progress.accept("The swarm is backed up on " + manager.userAndHost());
   }
 }

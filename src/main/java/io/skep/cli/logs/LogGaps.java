@@ -3,7 +3,7 @@ package io.skep.cli.logs;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
-import io.skep.cli.client.ServiceNames.Match;
+import io.skep.cli.client.ServiceNames.SelectedService;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -15,11 +15,11 @@ import java.util.Set;
  */
 final class LogGaps {
   private final ApiClient client;
-  private final List<Match> services;
+  private final List<SelectedService> services;
   private final PrintWriter err;
   private Set<String> reported = Set.of();
 
-  LogGaps(ApiClient client, List<Match> services, PrintWriter err) {
+  LogGaps(ApiClient client, List<SelectedService> services, PrintWriter err) {
     this.client = client;
     this.services = services;
     this.err = err;
@@ -34,7 +34,7 @@ final class LogGaps {
   /** Prints the warnings that are new since the last call. */
   void report() {
     Set<String> current = new HashSet<>();
-    for (Match service : services) {
+    for (SelectedService service : services) {
       for (JsonNode gap : fetchGaps(service)) {
         String warning = warning(service.name(), gap.path("reason").asText());
         if (current.add(warning) && !reported.contains(warning)) {
@@ -46,7 +46,7 @@ final class LogGaps {
   }
 
   /** Empty if the request fails, because the log stream then reports the failure itself. */
-  private List<JsonNode> fetchGaps(Match service) {
+  private List<JsonNode> fetchGaps(SelectedService service) {
     try {
       return client
           .get("/skep/v1/services/" + service.id() + "/lines?limit=1")

@@ -5,8 +5,8 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServiceNames;
-import io.skep.cli.client.ServiceNames.Match;
-import io.skep.model.input.MomentText;
+import io.skep.cli.client.ServiceNames.SelectedService;
+import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -83,11 +83,12 @@ public final class LogsCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     try (ApiClient client = api.connect()) {
-      List<Match> services = services(client);
+      List<SelectedService> services = services(client);
       LogPrinter printer =
-          new LogPrinter(out, api.json, timestamps, services.stream().map(Match::name).toList());
+          new LogPrinter(
+              out, api.json, timestamps, services.stream().map(SelectedService::name).toList());
       CountDownLatch openStreams = new CountDownLatch(services.size());
-      for (Match service : services) {
+      for (SelectedService service : services) {
         Thread.ofPlatform().daemon().start(() -> read(client, service, query, openStreams));
       }
       Thread gaps =
@@ -116,10 +117,10 @@ public final class LogsCommand implements Callable<Integer> {
     }
   }
 
-  private List<Match> services(ApiClient client) {
-    List<Match> services =
+  private List<SelectedService> services(ApiClient client) {
+    List<SelectedService> services =
         names.resolve(client).stream()
-            .map(each -> new Match(each.id(), each.name(), each.stack(), true))
+            .map(each -> new SelectedService(each.id(), each.name(), each.stack(), true))
             .distinct()
             .toList();
     if (services.size() > MAX_SERVICES) {
@@ -138,7 +139,7 @@ public final class LogsCommand implements Callable<Integer> {
   }
 
   private String epochSeconds(String text) {
-    if (new MomentText(startedAt, ZoneId.systemDefault()).parse(text).orElse(null)
+    if (new MomentParser(startedAt, ZoneId.systemDefault()).parse(text).orElse(null)
         instanceof When.Time(Instant first, _)) {
       return first.isBefore(Instant.EPOCH)
           ? "0"
@@ -152,13 +153,13 @@ public final class LogsCommand implements Callable<Integer> {
 
   /** Reads one service's log with its own client, as a client has few connections over SSH. */
   private void read(
-      ApiClient lookupClient, Match service, String query, CountDownLatch openStreams) {
+      ApiClient lookupClient, SelectedService service, String query, CountDownLatch openStreams) {
     LogReader reader =
         new LogReader(
             new SlotNames(lookupClient, service.name())::of,
             this::add,
             reason -> warnings.add(LogGaps.warning(service.name(), reason)));
-    try (ApiClient client = api.stream();
+    try (ApiClient client = api.streamingClient();
         Response log = client.open("/services/" + service.id() + "/logs" + query)) {
       if (String.valueOf(log.getHeader("Content-Type")).contains("raw-stream")) {
         reader.readText(log.getBody());

@@ -65,7 +65,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
 
   /** Waits until the swarm has a leader, and these nodes are ready. */
   void awaitNodes(List<Inventory.Node> nodes) {
-    progress.require(
+    progress.awaitOrFail(
         Progress.NO_TIMEOUT,
         () -> {
           boolean active =
@@ -151,15 +151,15 @@ record DockerSwarm(ApiClient engine, Progress progress) {
   }
 
   /** Scales services up, and records in the plan those with too few wanted or started tasks. */
-  private void scaleUp(Inventory saved, SortedMap<String, Long> slots, ReturnPlan plan) {
+  private void scaleUp(Inventory saved, SortedMap<String, Long> replicas, ReturnPlan plan) {
     // Scale twice, so that the previous spec, which a rollback restores, also has all replicas.
     for (int update = 0; update < 2; update++) {
-      slots.forEach((service, count) -> scale(saved, service, count));
+      replicas.forEach((service, count) -> scale(saved, service, count));
     }
-    Supplier<List<String>> shortServices =
+    Supplier<List<String>> belowTarget =
         () -> {
           Map<String, List<Inventory.Task>> tasks = SwarmReader.tasks(engine);
-          return slots.keySet().stream()
+          return replicas.keySet().stream()
               .filter(
                   service ->
                       tasks.getOrDefault(serviceId(saved, service), List.of()).stream()
@@ -167,11 +167,11 @@ record DockerSwarm(ApiClient engine, Progress progress) {
                               .map(Inventory.Task::slot)
                               .distinct()
                               .count()
-                          < slots.getOrDefault(service, 0L))
+                          < replicas.getOrDefault(service, 0L))
               .toList();
         };
-    if (progress.await(TIMEOUT, shortServices).isPresent()) {
-      shortServices
+    if (progress.await(TIMEOUT, belowTarget).isPresent()) {
+      belowTarget
           .get()
           .forEach(
               service ->
@@ -185,7 +185,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
    * update removes only a slot's newest task, and a slot with an old task would count as filled.
    */
   private void removeTasks(Inventory saved, String service) {
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT.plus(stopTimeout(saved)),
         () -> {
           scale(saved, service, 0);

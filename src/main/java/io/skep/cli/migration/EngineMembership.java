@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * needs no restart: the engine loads its restored state directory when asked to create or join a
  * swarm. {@code progress.require} waits until its function lists nothing more to wait for.
  */
-record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress progress) {
+record EngineMembership(ApiClient engine, SwarmDirectory swarmDir, Progress progress) {
   /** For tasks that Docker Swarm failed to stop. A worker cannot see their own grace period. */
   private static final int STOP_GRACE_SECONDS = 45;
 
@@ -37,9 +37,9 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   void leave() throws IOException {
     if (isInSwarm()) {
       stopTasks();
-      directory.backUp();
+      swarmDir.backUp();
     }
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> {
           if (isInSwarm()) {
@@ -58,7 +58,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
             .map(it -> "/containers/" + it.path("Id").asText() + "/stop?t=" + STOP_GRACE_SECONDS)
             .map(path -> Thread.startVirtualThread(() -> callForError(Method.POST, path, "")))
             .toList();
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> stops.stream().anyMatch(Thread::isAlive) ? List.of("tasks to stop") : List.of());
   }
@@ -79,11 +79,11 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
    * Skep may only be restarting.
    */
   void awaitTurnToReturn(HostRecord host) throws IOException {
-    List<String> managers = directory.managers();
-    String rootCa = directory.rootCertificate();
-    boolean isManager = directory.node().isManager();
+    List<String> managers = swarmDir.managers();
+    String rootCa = swarmDir.rootCertificate();
+    boolean isManager = swarmDir.node().isManager();
     List<String> first = host.firstManager() == null ? managers : List.of(host.firstManager());
-    progress.require(
+    progress.awaitOrFail(
         Progress.NO_TIMEOUT,
         () -> {
           List<String> inSkep = managersInSkep(isManager ? first : managers);
@@ -104,20 +104,20 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
    * node. A manager needs a quorum for that, and a worker needs a leader.
    */
   void resume(HostRecord host) throws IOException {
-    List<String> managers = directory.managers();
-    Identity node = directory.node();
+    List<String> managers = swarmDir.managers();
+    Identity node = swarmDir.node();
     for (int attempt = 1; !isActive(); attempt++) {
       CompletableFuture<String> loading = CompletableFuture.completedFuture("");
       if (!isInSwarm()) {
         // An engine that reaches Skep in place of its manager aborts, and deletes its directory.
-        progress.require(Progress.NO_TIMEOUT, () -> managersInSkep(managers));
+        progress.awaitOrFail(Progress.NO_TIMEOUT, () -> managersInSkep(managers));
         if (!node.isManager()) {
           new EngineGossip(engine, progress).awaitManager(managers);
         }
         loading = load(host, managers);
       }
       CompletableFuture<String> loadError = loading;
-      progress.require(
+      progress.awaitOrFail(
           Progress.NO_TIMEOUT,
           () ->
               isActive() || (loadError.isDone() && !isInSwarm())
@@ -156,8 +156,8 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
   /** Restores the directory and starts init or join; the future has the error, or "". */
   private CompletableFuture<String> load(HostRecord host, List<String> managers)
       throws IOException {
-    directory.restore();
-    if (directory.isLocked()) {
+    swarmDir.restore();
+    if (swarmDir.isLocked()) {
       throw new CommandFailed(
           "Docker Swarm's state is back, but locked. Restart the engine, and run this again");
     }
@@ -166,8 +166,8 @@ record EngineMembership(ApiClient engine, SwarmDirectory directory, Progress pro
           "Docker Swarm's state is back, but port %d is taken. Restart the engine, and run this again"
               .formatted(EngineGossip.PORT));
     }
-    ObjectNode request = directory.addresses();
-    boolean isManager = directory.node().isManager();
+    ObjectNode request = swarmDir.addresses();
+    boolean isManager = swarmDir.node().isManager();
     if (isManager) {
       JsonNode spec = host.membership().at("/Cluster/Spec"); // the saved Swarm section of /info
       request.put("AdvertiseAddr", advertiseAddress(host, request));

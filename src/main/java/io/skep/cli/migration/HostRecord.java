@@ -27,7 +27,7 @@ record HostRecord(
     this(stage, file, membership, List.of(), false, null);
   }
 
-  HostRecord withLogins() {
+  HostRecord withRegistryLogins() {
     return new HostRecord(stage, file, membership, attachments, true, firstManager);
   }
 
@@ -39,7 +39,7 @@ record HostRecord(
     return new HostRecord(stage, file, membership, others, sendsLogins, firstManager);
   }
 
-  boolean movesFirst() {
+  boolean leadsMigration() {
     return !file.isEmpty();
   }
 }

@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
@@ -53,7 +53,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
       names = "--key",
       paramLabel = "FILE",
       description = "the key of that file (default: ${DEFAULT-VALUE})")
-  Path key = MigrationFiles.DEFAULT.key();
+  Path key = MigrationFiles.DEFAULT.keyFile();
 
   @Option(
       names = "--secrets",
@@ -89,10 +89,10 @@ public final class ImportSwarmCommand implements Callable<Integer> {
               + ")");
     }
     try (ApiClient skep = options.connect()) {
-      if (consent.needsPreview(ScriptBehavior.PREVIEWS)) {
+      if (consent.needsPreview(ScriptDefault.PREVIEWS)) {
         ArrayNode plan = prepare(skep).run(false); // a dry run
         table(plan).print(consent.previewWriter());
-        if (!consent.isGiven("Import?", ScriptBehavior.PREVIEWS)) {
+        if (!consent.isConfirmed("Import?", ScriptDefault.PREVIEWS)) {
           options.print(spec, plan, _ -> {});
           return 0;
         }
@@ -117,7 +117,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
     if (!from.contains("://") && Files.isRegularFile(Path.of(from))) {
       SavedSwarm saved = new SavedSwarmFile(Path.of(from), key).read();
       source = saved.inventory();
-      secretValues.putAll(saved.secretValues());
+      secretValues.putAll(saved.base64Secrets());
     } else {
       source = readLive(skep);
     }
@@ -141,7 +141,7 @@ public final class ImportSwarmCommand implements Callable<Integer> {
         throw new CommandFailed(
             "--from: " + from + " is the swarm to copy to (expected: another one; see --host)");
       }
-      return SwarmReader.source(docker);
+      return SwarmReader.importSource(docker);
     }
   }
 

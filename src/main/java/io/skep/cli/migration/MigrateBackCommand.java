@@ -3,9 +3,9 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.migration.MigrationSteps;
-import io.skep.migration.MigrationSteps.Back;
+import io.skep.migration.MigrationSteps.ReturnStep;
 import io.skep.migration.ReturnHosts;
 import io.skep.migration.ReturnPlan;
 import io.skep.migration.Stage;
@@ -44,7 +44,7 @@ final class MigrateBackCommand implements Callable<Integer> {
       names = "--without",
       paramLabel = "HOST",
       description = "do not wait for this host; may be repeated")
-  Set<String> without = new TreeSet<>();
+  Set<String> skippedHosts = new TreeSet<>();
 
   @Option(
       names = "--force",
@@ -61,7 +61,7 @@ final class MigrateBackCommand implements Callable<Integer> {
   private void migrateBack(MigratingHost host) throws IOException {
     Optional<HostRecord> stored = host.files().read();
     ObjectNode result = PlainJson.MAPPER.createObjectNode().put("state", "returned");
-    if (stored.isEmpty() && !host.docker().isInSwarm()) {
+    if (stored.isEmpty() && !host.dockerSwarm().isInSwarm()) {
       throw new CommandFailed(
           "there is no way back on this host: it has not moved, or the migration is finished");
     }
@@ -75,13 +75,13 @@ final class MigrateBackCommand implements Callable<Integer> {
             .or(() -> returned)
             .orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
     boolean needsConsent = MigrationSteps.needsConsentToReturn(record.stage());
-    if (needsConsent && consent.dryRun && record.movesFirst() && isInSkep(host, record)) {
+    if (needsConsent && consent.dryRun && record.leadsMigration() && isInSkep(host, record)) {
       var _ = withDataHosts(host, record); // Only for its checks.
     }
     if ((needsConsent || consent.dryRun)
-        && !consent.allows(
+        && !consent.confirm(
             "bring Docker Swarm back, with the specs from before the move and today's data",
-            ScriptBehavior.ASKS_OR_FAILS)) {
+            ScriptDefault.ASKS_OR_FAILS)) {
       return;
     }
     if (record.stage() == Stage.PLANNED) {
@@ -89,7 +89,8 @@ final class MigrateBackCommand implements Callable<Integer> {
     }
     Optional<ReturnPlan> plan =
         perform(
-            MigrationSteps.back(record.stage(), record.movesFirst(), () -> isInSkep(host, record)),
+            MigrationSteps.returnSteps(
+                record.stage(), record.leadsMigration(), () -> isInSkep(host, record)),
             host,
             record);
     result.set(
@@ -100,41 +101,41 @@ final class MigrateBackCommand implements Callable<Integer> {
 
   /** Runs the steps. Returns the restart plan if this host restarted the tasks. */
   private Optional<ReturnPlan> perform(
-      List<Back> steps, MigratingHost host, HostRecord initialRecord) throws IOException {
+      List<ReturnStep> steps, MigratingHost host, HostRecord initialRecord) throws IOException {
     HostRecord record = initialRecord;
     Optional<ReturnPlan> plan = Optional.empty();
-    for (Back step : steps) {
+    for (ReturnStep step : steps) {
       switch (step) {
         case ACTIVATE_DOCKER -> {
           new DockerSwarm(host.engine(), host.progress())
-              .restoreAvailability(host.file(record).read().inventory());
+              .restoreAvailability(host.savedSwarmFile(record).read().inventory());
           host.progress().print("Docker Swarm runs as before");
         }
         case CHECK_FILES -> {
-          if (record.movesFirst()) {
-            host.file(record).read();
+          if (record.leadsMigration()) {
+            host.savedSwarmFile(record).read();
           }
-          host.docker().directory().requireComplete();
+          host.dockerSwarm().swarmDir().requireComplete();
         }
-        case SAVE_DATA_HOSTS -> host.file(record).write(withDataHosts(host, record));
-        case AWAIT_TURN -> host.docker().awaitTurnToReturn(record);
+        case SAVE_DATA_HOSTS -> host.savedSwarmFile(record).write(withDataHosts(host, record));
+        case AWAIT_TURN -> host.dockerSwarm().awaitTurnToReturn(record);
         case RECORD_RETURNING -> {
-          if (steps.contains(Back.LEAVE_SKEP) && record.attachments().isEmpty()) {
+          if (steps.contains(ReturnStep.LEAVE_SKEP) && record.attachments().isEmpty()) {
             record = record.withAttachments(new PlainContainers(host.engine()).attachments());
           }
           record = host.files().write(record.withStage(Stage.RETURNING));
         }
         case LEAVE_SKEP -> leaveSkep(host, record);
         case RESUME_DOCKER -> {
-          host.context().useEngine();
-          host.docker().resume(record);
+          host.dockerContext().useEngine();
+          host.dockerSwarm().resume(record);
         }
         case RESTART_TASKS -> plan = Optional.of(restart(host, record));
         case ATTACH_CONTAINERS -> {
-          host.attach(host.engine(), record);
+          host.reconnect(host.engine(), record);
           host.progress()
               .print(
-                  record.movesFirst()
+                  record.leadsMigration()
                       ? "Docker Swarm runs again, and is starting its tasks"
                       : "This host is back; 'skep migrate back' on the first manager starts its tasks");
         }
@@ -150,13 +151,13 @@ final class MigrateBackCommand implements Callable<Integer> {
     Optional<SavedSwarm> postponed =
         plan.map(ReturnPlan::postponed)
             .filter(names -> !names.isEmpty())
-            .map(names -> host.file(record).read().withOnlyServices(names));
+            .map(names -> host.savedSwarmFile(record).read().withOnlyServices(names));
     cleanUp(host);
     if (postponed.isPresent()) {
       HostRecord postponedRecord =
           new HostRecord(
-              Stage.RETURNED, host.files().postponedFile().toString(), host.docker().info());
-      host.file(postponedRecord).write(postponed.get());
+              Stage.RETURNED, host.files().postponedFile().toString(), host.dockerSwarm().info());
+      host.savedSwarmFile(postponedRecord).write(postponed.get());
       host.files().write(postponedRecord);
       host.progress()
           .print(
@@ -165,11 +166,11 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   private ReturnPlan restart(MigratingHost host, HostRecord record) {
-    SavedSwarm saved = host.file(record).read();
+    SavedSwarm saved = host.savedSwarmFile(record).read();
     DockerSwarm swarm = new DockerSwarm(host.engine(), host.progress());
     var awaited =
         saved.inventory().nodesUp().stream()
-            .filter(node -> !without.contains(node.hostname()))
+            .filter(node -> !skippedHosts.contains(node.hostname()))
             .toList();
     swarm.awaitNodes(awaited);
     new EngineGossip(host.engine(), host.progress()).awaitPeers(awaited.size());
@@ -188,7 +189,7 @@ final class MigrateBackCommand implements Callable<Integer> {
    * Before the migration completes, a failed read is harmless: no slot has changed hosts yet.
    */
   private SavedSwarm withDataHosts(MigratingHost host, HostRecord record) {
-    SavedSwarm saved = host.file(record).read();
+    SavedSwarm saved = host.savedSwarmFile(record).read();
     ReturnHosts.SkepState skepState;
     try {
       host.skep().api().allowStale(_ -> {});
@@ -226,7 +227,7 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   private static void leaveSkep(MigratingHost host, HostRecord record) throws IOException {
-    if (host.docker().directory().node().isManager()) {
+    if (host.dockerSwarm().swarmDir().node().isManager()) {
       pauseSkep(host);
     }
     new PlainContainers(host.engine()).detachStopped(record.attachments());
@@ -236,7 +237,7 @@ final class MigrateBackCommand implements Callable<Integer> {
 
   /** An unreachable Skep daemon counts as "no" only if this host never joined its swarm. */
   private static boolean isInSkep(MigratingHost host, HostRecord record) {
-    if (host.docker().isInSwarm()) {
+    if (host.dockerSwarm().isInSwarm()) {
       return false;
     }
     try {
@@ -250,8 +251,8 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   private static void cleanUp(MigratingHost host) throws IOException {
-    new HostPrograms(host.engine()).remove();
-    if (host.files().read().filter(HostRecord::movesFirst).isPresent()) {
+    new HostProgramsImage(host.engine()).remove();
+    if (host.files().read().filter(HostRecord::leadsMigration).isPresent()) {
       host.progress()
           .await(
               Duration.ofSeconds(15),
@@ -265,6 +266,6 @@ final class MigrateBackCommand implements Callable<Integer> {
                       .print("A network skep-migration-* is left; remove it when you like"));
     }
     host.files().delete();
-    host.docker().directory().deleteLinks();
+    host.dockerSwarm().swarmDir().deleteLinkedCopy();
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.migration.Inventory;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
@@ -42,24 +42,28 @@ final class MigrateFinishCommand implements Callable<Integer> {
 
   private void finish(MigratingHost host) throws IOException {
     Optional<HostRecord> record = host.files().read();
-    if (host.docker().isInSwarm() || record.filter(it -> it.stage() != Stage.MOVED).isPresent()) {
+    if (host.dockerSwarm().isInSwarm()
+        || record.filter(it -> it.stage() != Stage.MOVED).isPresent()) {
       throw new CommandFailed(
           "this host has not moved yet; run its command of the plan to the end");
     }
     ApiClient skep = host.skep().api();
     skep.get("/swarm"); // fails on a worker, and without a leader
     Optional<SavedSwarmFile> file =
-        record.filter(HostRecord::movesFirst).map(host::file).filter(SavedSwarmFile::exists);
+        record
+            .filter(HostRecord::leadsMigration)
+            .map(host::savedSwarmFile)
+            .filter(SavedSwarmFile::exists);
     Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
     saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
-    if (!consent.allows(
+    if (!consent.confirm(
         "delete Docker Swarm's state on all hosts and the saved secrets, which ends the way back",
-        ScriptBehavior.ASKS_OR_FAILS)) {
+        ScriptDefault.ASKS_OR_FAILS)) {
       return;
     }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
-    host.docker().directory().deleteLinks();
+    host.dockerSwarm().swarmDir().deleteLinkedCopy();
     JsonNode response = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
     host.files().delete();
     List<String> unfinished = new ArrayList<>();

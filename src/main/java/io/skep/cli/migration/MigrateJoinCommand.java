@@ -60,13 +60,13 @@ final class MigrateJoinCommand implements Callable<Integer> {
   private void join(MigratingHost host, ControlPort manager, JoinToken joinToken)
       throws IOException {
     Optional<HostRecord> inProgress = host.files().read().filter(it -> it.stage() != Stage.PLANNED);
-    if (inProgress.filter(it -> it.movesFirst() && it.stage() != Stage.RETURNING).isPresent()) {
+    if (inProgress.filter(it -> it.leadsMigration() && it.stage() != Stage.RETURNING).isPresent()) {
       throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
     }
     HostRecord record =
         inProgress.orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
     List<Join> steps = MigratingHost.requireSteps(MigrationSteps.join(record.stage()));
-    if (!consent.allows(
+    if (!consent.confirm(
         "move this host from Docker Swarm to Skep, once " + manager + " has moved")) {
       return;
     }
@@ -85,10 +85,11 @@ final class MigrateJoinCommand implements Callable<Integer> {
 
   private static void joinSkep(MigratingHost host, ControlPort manager, JoinToken joinToken)
       throws IOException {
-    host.skep().join(manager.toString(), joinToken.text(), host.docker().directory().addresses());
+    host.skep()
+        .join(manager.toString(), joinToken.text(), host.dockerSwarm().swarmDir().addresses());
     host.progress().print("This host has joined Skep");
     boolean isManager = host.skep().api().get("/info").at("/Swarm/ControlAvailable").asBoolean();
-    if (isManager && !host.docker().directory().node().isManager()) {
+    if (isManager && !host.dockerSwarm().swarmDir().node().isManager()) {
       host.progress()
           .print("warning: the token has made this worker a manager; see 'docker node demote'");
     }
@@ -97,16 +98,16 @@ final class MigrateJoinCommand implements Callable<Integer> {
   /** Runs all checks up front, then waits until the manager runs Skep. Changes nothing. */
   private static HostRecord checkAndAwait(MigratingHost host, ControlPort manager, JoinToken token)
       throws IOException {
-    if (!host.docker().isInSwarm()) {
+    if (!host.dockerSwarm().isInSwarm()) {
       throw new CommandFailed(
           "this host is not in Docker Swarm; add it to Skep with 'docker swarm join'");
     }
-    JsonNode membership = host.docker().info();
-    host.check();
+    JsonNode membership = host.dockerSwarm().info();
+    host.checkCanMigrate();
     new PlainContainers(host.engine())
         .engineSocketWarning()
         .forEach(line -> host.progress().print("warning: " + line));
-    if (token.matchesRoot(host.docker().directory().rootCertificate())) {
+    if (token.matchesRoot(host.dockerSwarm().swarmDir().rootCertificate())) {
       throw new CommandFailed("--token is Docker Swarm's own (expected: that of the plan)");
     }
     Optional<String> rootCa = manager.fetchSkepRootCa();
@@ -124,7 +125,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
   /** Returns Skep's root CA once the manager runs Skep; empty if it rejects this command. */
   private static Optional<String> awaitManager(
       MigratingHost host, ControlPort manager, JoinToken token) throws IOException {
-    boolean isManager = host.docker().directory().node().isManager();
+    boolean isManager = host.dockerSwarm().swarmDir().node().isManager();
     if (isManager) {
       manager.requireReachableRaftPort();
     }
@@ -132,7 +133,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     Future<?> signal = new ReadySignals(host.engine()).signal(token.text(), manager, isManager);
     try {
       host.progress()
-          .require(
+          .awaitOrFail(
               Progress.NO_TIMEOUT,
               () -> {
                 manager.fetchSkepRootCa().ifPresent(rootCas::add);

@@ -40,24 +40,26 @@ final class MigratePlanCommand implements Callable<Integer> {
       throw new CommandFailed(
           "a migration is under way on this host; go on with it, or run 'skep migrate back'");
     }
-    SavedSwarmFile file = new SavedSwarmFile(path.toAbsolutePath().normalize(), host.files().key());
+    SavedSwarmFile file =
+        new SavedSwarmFile(path.toAbsolutePath().normalize(), host.files().keyFile());
     if (file.exists()) {
       // Throws unless the file is an earlier plan, so that no other file is overwritten.
       file.read();
     }
     Optional<SavedSwarm> previousSwarm =
         previousRecord
-            .filter(HostRecord::movesFirst)
-            .map(host::file)
+            .filter(HostRecord::leadsMigration)
+            .map(host::savedSwarmFile)
             .filter(SavedSwarmFile::exists)
             .map(SavedSwarmFile::read);
     SavedSwarm saved = capture.read(host, previousSwarm);
     file.write(saved);
-    host.files().write(new HostRecord(Stage.PLANNED, file.file().toString(), host.docker().info()));
+    host.files()
+        .write(new HostRecord(Stage.PLANNED, file.file().toString(), host.dockerSwarm().info()));
     PlanReport report = PlanReport.of(saved, host);
     report.json().put("file", file.file().toString()).put("key", file.key().toString());
     options.api.print(spec, report.json(), out -> print(report, file, out));
-    report.requireAccepted();
+    report.failIfRefused();
   }
 
   private static void print(PlanReport report, SavedSwarmFile file, PrintWriter out) {

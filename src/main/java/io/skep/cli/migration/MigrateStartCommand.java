@@ -8,13 +8,13 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.compose.RegistryLogins;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
 import io.skep.migration.MigrationPlan;
 import io.skep.migration.MigrationSteps;
-import io.skep.migration.MigrationSteps.Start;
+import io.skep.migration.MigrationSteps.StartStep;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import io.skep.model.spec.DataHosts;
@@ -71,7 +71,7 @@ final class MigrateStartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Duration serviceTimeout = Lifetime.of("--timeout", timeout);
+    Duration serviceTimeout = Lifetime.parse("--timeout", timeout);
     return options.run(spec, host -> start(host, serviceTimeout));
   }
 
@@ -79,11 +79,11 @@ final class MigrateStartCommand implements Callable<Integer> {
     HostRecord record =
         host.files()
             .read()
-            .filter(HostRecord::movesFirst)
+            .filter(HostRecord::leadsMigration)
             .orElseThrow(
                 () -> new CommandFailed("this host has no plan; run 'skep migrate plan' first"));
-    List<Start> steps = MigratingHost.requireSteps(MigrationSteps.start(record.stage()));
-    SavedSwarmFile file = host.file(record);
+    List<StartStep> steps = MigratingHost.requireSteps(MigrationSteps.start(record.stage()));
+    SavedSwarmFile file = host.savedSwarmFile(record);
     SavedSwarm saved = file.read();
     for (String name : without) {
       if (saved.inventory().nodes().stream().noneMatch(node -> node.hostname().equals(name))) {
@@ -92,38 +92,38 @@ final class MigrateStartCommand implements Callable<Integer> {
     }
     boolean isNew = record.stage() == Stage.PLANNED;
     if (isNew) {
-      saved = check(host, consent.dryRun ? saved : reread(host, file, saved));
+      saved = checkPlan(host, consent.dryRun ? saved : reread(host, file, saved));
     }
     if ((isNew || consent.dryRun)
-        && !consent.allows(
+        && !consent.confirm(
             isNew
                 ? "stop all tasks once the hosts are ready, and start them again in Skep. 'skep migrate back' leads back"
                 : "go on with the migration that has begun",
-            ScriptBehavior.ASKS_OR_FAILS)) {
+            ScriptDefault.ASKS_OR_FAILS)) {
       return;
     }
     perform(steps, host, record, saved, serviceTimeout);
   }
 
   private void perform(
-      List<Start> steps,
+      List<StartStep> steps,
       MigratingHost host,
       HostRecord initialRecord,
       SavedSwarm planned,
       Duration serviceTimeout)
       throws IOException {
-    SavedSwarmFile file = host.file(initialRecord);
+    SavedSwarmFile file = host.savedSwarmFile(initialRecord);
     DockerSwarm docker = new DockerSwarm(host.engine(), host.progress());
     boolean sendsLogins = withRegistryAuth || initialRecord.sendsLogins();
-    HostRecord record = sendsLogins ? initialRecord.withLogins() : initialRecord;
+    HostRecord record = sendsLogins ? initialRecord.withRegistryLogins() : initialRecord;
     SavedSwarm saved = planned;
     Map<String, String> logins = Map.of();
     ArrayNode imported = PlainJson.MAPPER.createArrayNode();
-    if (!steps.contains(Start.RECORD_PAUSING) && sendsLogins) {
+    if (!steps.contains(StartStep.RECORD_PAUSING) && sendsLogins) {
       logins = logins(saved, host.progress());
       host.files().write(record);
     }
-    for (Start step : steps) {
+    for (StartStep step : steps) {
       switch (step) {
         case AWAIT_HOSTS -> saved = awaitOthers(host, file, saved);
         case RECORD_PAUSING -> {
@@ -134,7 +134,7 @@ final class MigrateStartCommand implements Callable<Integer> {
                       new HostRecord(
                           Stage.PAUSING,
                           record.file(),
-                          host.docker().info(),
+                          host.dockerSwarm().info(),
                           List.of(),
                           sendsLogins,
                           null));
@@ -151,7 +151,7 @@ final class MigrateStartCommand implements Callable<Integer> {
         case RECORD_LEAVING -> record = host.recordLeaving(record);
         case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
         case CREATE_SWARM -> {
-          ObjectNode addresses = host.docker().directory().addresses();
+          ObjectNode addresses = host.dockerSwarm().swarmDir().addresses();
           addresses.put("AdvertiseAddr", EngineMembership.advertiseAddress(record, addresses));
           host.skep().create(saved, addresses);
         }
@@ -173,7 +173,7 @@ final class MigrateStartCommand implements Callable<Integer> {
       throws IOException {
     docker.pause();
     SavedSwarm saved =
-        before.with(SwarmReader.source(host.engine()).withNodes(before.inventory().nodes()));
+        before.with(SwarmReader.importSource(host.engine()).withNodes(before.inventory().nodes()));
     List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
     if (!refusals.isEmpty()) {
       docker.restoreAvailability(saved.inventory());
@@ -184,11 +184,11 @@ final class MigrateStartCommand implements Callable<Integer> {
     return saved;
   }
 
-  private static SavedSwarm check(MigratingHost host, SavedSwarm saved) throws IOException {
-    host.check();
+  private static SavedSwarm checkPlan(MigratingHost host, SavedSwarm saved) throws IOException {
+    host.checkCanMigrate();
     PlanReport report = PlanReport.of(saved, host);
     report.printFindings(host.progress().out());
-    report.requireAccepted();
+    report.failIfRefused();
     return saved;
   }
 
@@ -201,15 +201,15 @@ final class MigrateStartCommand implements Callable<Integer> {
     Progress progress = host.progress();
     PlanReport.of(planned, host).printCommands(progress.out());
     // the other hosts signal through Docker Swarm
-    ReadySignals waiting = new ReadySignals(host.engine());
-    waiting.await(planned, otherNodes(planned), progress);
-    waiting.stopSignals(progress);
+    ReadySignals signals = new ReadySignals(host.engine());
+    signals.await(planned, otherNodes(planned), progress);
+    signals.stopSignals(progress);
     SavedSwarm saved = reread(host, file, planned); // The swarm may have changed during the wait.
     PlanReport report = PlanReport.of(saved, host);
     if (report.isRefused()) {
       report.printFindings(progress.out());
     }
-    report.requireAccepted();
+    report.failIfRefused();
     return saved;
   }
 
@@ -243,7 +243,7 @@ final class MigrateStartCommand implements Callable<Integer> {
   private static SwarmImport newImport(
       MigratingHost host, SavedSwarm saved, Map<String, String> logins) {
     return new SwarmImport(
-        saved.inventory(), saved.secretValues(), saved.scope(), host.skep().api(), logins);
+        saved.inventory(), saved.base64Secrets(), saved.scope(), host.skep().api(), logins);
   }
 
   private static boolean isLabelStep(ImportStep step) {

@@ -19,15 +19,15 @@ import java.util.stream.Stream;
  */
 record MigratingHost(
     ApiClient engine,
-    EngineMembership docker,
+    EngineMembership dockerSwarm,
     SkepMembership skep,
-    DockerContext context,
+    DockerContext dockerContext,
     MigrationFiles files,
     Progress progress) {
   private static final Duration ATTACH_TIMEOUT = Duration.ofMinutes(2);
 
-  SavedSwarmFile file(HostRecord hostRecord) {
-    return new SavedSwarmFile(Path.of(hostRecord.file()), files.key());
+  SavedSwarmFile savedSwarmFile(HostRecord hostRecord) {
+    return new SavedSwarmFile(Path.of(hostRecord.file()), files.keyFile());
   }
 
   /** Returns the steps. Fails if there are none: the host is then returning to Docker Swarm. */
@@ -40,7 +40,7 @@ record MigratingHost(
   }
 
   /** Returns the local problems that block this host's migration, each with a remedy. */
-  List<String> refusals() {
+  List<String> blockers() {
     String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK_ID_LABEL + "\"]}");
     return Stream.concat(
             SnapEngine.refusal(engine.get("/info").path("DockerRootDir").asText()).stream(),
@@ -85,20 +85,20 @@ record MigratingHost(
   }
 
   /** Checks in advance for anything that would otherwise fail while the services are down. */
-  void check() throws IOException {
-    List<String> refusals = refusals();
+  void checkCanMigrate() throws IOException {
+    List<String> refusals = blockers();
     if (!refusals.isEmpty()) {
       throw new CommandFailed("this host cannot move as it is: " + String.join("; ", refusals));
     }
     skep.requireReady();
-    SwarmDirectory directory = docker.directory();
-    directory.deleteLinks();
+    SwarmDirectory directory = dockerSwarm.swarmDir();
+    directory.deleteLinkedCopy();
     directory.requireComplete();
     if (directory.node().isManager()) {
       ControlPort.parse(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
     }
     directory.backUp(); // a trial, which makes a copy of hard links
-    directory.deleteLinks();
+    directory.deleteLinkedCopy();
   }
 
   /** Records the stage, and the networks of non-task containers, which leaving disconnects. */
@@ -110,13 +110,13 @@ record MigratingHost(
   }
 
   void leaveDockerSwarm(HostRecord hostRecord) throws IOException {
-    if (docker.isInSwarm()) {
+    if (dockerSwarm.isInSwarm()) {
       new PlainContainers(engine).detachStopped(hostRecord.attachments());
       EngineGossip gossip = new EngineGossip(engine, progress);
-      if (!hostRecord.movesFirst()) {
+      if (!hostRecord.leadsMigration()) {
         gossip.awaitTurnToLeave(hostRecord.membership().path("NodeAddr").asText());
       }
-      docker.leave();
+      dockerSwarm.leave();
       progress.print("This host has left Docker Swarm");
       if (!gossip.isPortFree()) {
         progress.print(
@@ -127,11 +127,11 @@ record MigratingHost(
   }
 
   /** Reconnects non-task containers to their networks, through Skep's or the engine's API. */
-  HostRecord attach(ApiClient api, HostRecord hostRecord) throws IOException {
+  HostRecord reconnect(ApiClient api, HostRecord hostRecord) throws IOException {
     if (hostRecord.attachments().isEmpty()) {
       return hostRecord;
     }
-    progress.require(
+    progress.awaitOrFail(
         ATTACH_TIMEOUT, () -> new PlainContainers(api).attach(hostRecord.attachments()));
     new PlainContainers(api)
         .startFailed(hostRecord.attachments())
@@ -142,9 +142,9 @@ record MigratingHost(
   /** Completes this host's migration: reconnects containers, switches context, cleans up. */
   void complete(HostRecord hostRecord) throws IOException {
     new PlainContainers(skep.api()).attach(hostRecord.attachments());
-    context.useSkep();
-    attach(skep.api(), hostRecord);
-    docker.directory().storeBackup();
-    new HostPrograms(engine).remove();
+    dockerContext.useSkep();
+    reconnect(skep.api(), hostRecord);
+    dockerSwarm.swarmDir().storeBackup();
+    new HostProgramsImage(engine).remove();
   }
 }

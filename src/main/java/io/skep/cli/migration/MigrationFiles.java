@@ -21,7 +21,7 @@ import java.util.Optional;
 record MigrationFiles(Path dataDir) {
   static final MigrationFiles DEFAULT = new MigrationFiles(Path.of("/var/lib/skep"));
 
-  Path key() {
+  Path keyFile() {
     return dataDir.resolve("migration.key");
   }
 
@@ -31,7 +31,7 @@ record MigrationFiles(Path dataDir) {
     return directory().resolve("rest.age");
   }
 
-  Path swarmBackup() {
+  Path dockerSwarmBackupDir() {
     return directory().resolve("docker-swarm");
   }
 

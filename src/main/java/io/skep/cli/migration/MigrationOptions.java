@@ -48,7 +48,7 @@ final class MigrationOptions {
       throw new CommandFailed("--engine: " + engine + " (expected: this host's engine)");
     }
     MigrationFiles files = new MigrationFiles(dataDir.toAbsolutePath());
-    Progress progress = new Progress(Terminal.text(command));
+    Progress progress = new Progress(Terminal.textWriter(command));
     try (FileChannel _ = files.lock();
         ApiClient docker = ApiClient.at(engineEndpoint).asEngineClient();
         ApiClient skep = api.connect()) {
@@ -56,7 +56,8 @@ final class MigrationOptions {
       step.run(
           new MigratingHost(
               docker,
-              new EngineMembership(docker, new SwarmDirectory(root, files.swarmBackup()), progress),
+              new EngineMembership(
+                  docker, new SwarmDirectory(root, files.dockerSwarmBackupDir()), progress),
               new SkepMembership(skep, progress),
               new DockerContext(daemon.uri(), progress),
               files,

@@ -28,7 +28,7 @@ record MigrationStatus(Inventory source, ApiClient skep) {
 
   /** Returns the hosts that hold data of a service and have not joined Skep yet. */
   List<String> missingDataHosts() {
-    Inventory target = SwarmReader.target(skep, source);
+    Inventory target = SwarmReader.importTarget(skep, source);
     return target.services().values().stream()
         .flatMap(service -> DataHosts.of(service.spec()).values().stream())
         .distinct()
@@ -42,7 +42,7 @@ record MigrationStatus(Inventory source, ApiClient skep) {
 
   List<String> pendingDataHosts() {
     List<String> names =
-        SwarmReader.target(skep, source).services().entrySet().stream()
+        SwarmReader.importTarget(skep, source).services().entrySet().stream()
             .filter(each -> each.getValue().hasUnknownDataHost())
             .map(Map.Entry::getKey)
             .toList();

@@ -50,7 +50,7 @@ record PlainContainers(ApiClient api) {
         .filter(
             it ->
                 !it.path("Labels").has(TASK_ID_LABEL)
-                    && !it.path("Labels").has(HostPrograms.LABEL));
+                    && !it.path("Labels").has(HostProgramsImage.LABEL));
   }
 
   private static String name(JsonNode container) {

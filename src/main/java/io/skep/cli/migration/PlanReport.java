@@ -36,7 +36,7 @@ record PlanReport(ObjectNode json) {
     }
     ArrayNode refusals = json.putArray("refusals");
     plan.refusals().forEach(refusals::add);
-    host.refusals().forEach(refusals::add);
+    host.blockers().forEach(refusals::add);
     return new PlanReport(json);
   }
 
@@ -68,7 +68,7 @@ record PlanReport(ObjectNode json) {
     return !json.path("refusals").isEmpty();
   }
 
-  void requireAccepted() {
+  void failIfRefused() {
     if (isRefused()) {
       throw new CommandFailed(
           "the swarm cannot move as it is; fix what is refused, and run this again");

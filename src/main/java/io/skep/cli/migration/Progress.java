@@ -52,7 +52,7 @@ record Progress(PrintWriter out) {
   }
 
   /** Like {@link #await}, but fails at the timeout. */
-  void require(Duration timeout, Supplier<? extends Collection<String>> pending) {
+  void awaitOrFail(Duration timeout, Supplier<? extends Collection<String>> pending) {
     Optional<String> remaining = await(timeout, pending);
     if (remaining.isPresent()) {
       throw new CommandFailed(

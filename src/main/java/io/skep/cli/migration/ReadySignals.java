@@ -50,7 +50,7 @@ record ReadySignals(ApiClient engine) {
   /** On the leading manager: waits until all these nodes are signalling. */
   void await(SavedSwarm saved, List<Inventory.Node> nodes, Progress progress) {
     ControlPort manager = ControlPort.parse(saved.firstManager().manager());
-    remove(STOP_NETWORK::equals);
+    removeMatching(STOP_NETWORK::equals);
     Map<String, String> networks = new HashMap<>();
     for (Inventory.Node node : saved.inventory().nodes()) {
       if (!node.id().equals(saved.manager())) {
@@ -63,7 +63,7 @@ record ReadySignals(ApiClient engine) {
     String _ = ensureNetwork(WAITING_NETWORK, false);
     Map<String, Long> lastSeenNanos = new HashMap<>();
     String attachments = "/tasks?filters=" + UrlText.encode("{\"runtime\":[\"attachment\"]}");
-    progress.require(
+    progress.awaitOrFail(
         Progress.NO_TIMEOUT,
         () -> {
           long now = System.nanoTime();
@@ -87,20 +87,20 @@ record ReadySignals(ApiClient engine) {
 
   /** On the leading manager: tells the hosts to stop signalling, and removes the networks. */
   void stopSignals(Progress progress) {
-    remove(WAITING_NETWORK::equals);
+    removeMatching(WAITING_NETWORK::equals);
     String _ = ensureNetwork(STOP_NETWORK, false);
     Optional<String> _ =
         progress.await(
             SIGNAL_DURATION.multipliedBy(3),
             () -> {
               try {
-                remove(name -> !name.equals(STOP_NETWORK));
+                removeMatching(name -> !name.equals(STOP_NETWORK));
                 return List.of();
               } catch (CommandFailed inUse) {
                 return List.of("the other hosts to get ready");
               }
             });
-    remove(STOP_NETWORK::equals);
+    removeMatching(STOP_NETWORK::equals);
   }
 
   /** Returns the ID of a network, creating the network if needed. */
@@ -120,11 +120,11 @@ record ReadySignals(ApiClient engine) {
 
   /** On the leading manager: removes the networks that an interrupted command left behind. */
   void removeNetworks() {
-    remove(WAITING_NETWORK::equals);
-    remove(_ -> true);
+    removeMatching(WAITING_NETWORK::equals);
+    removeMatching(_ -> true);
   }
 
-  private void remove(Predicate<String> which) {
+  private void removeMatching(Predicate<String> which) {
     networks().stream()
         .filter(which)
         .forEach(name -> engine.call(Method.DELETE, "/networks/" + name + "?scope=swarm", ""));
@@ -144,20 +144,20 @@ record ReadySignals(ApiClient engine) {
    * manager is waiting but has no network for this token, address and role.
    */
   Future<?> signal(String token, ControlPort manager, boolean isManager) {
-    new HostPrograms(engine).remove();
-    String own = createContainer(networkName(token, manager, isManager));
-    String waiting = createContainer(WAITING_NETWORK);
-    String stop = createContainer(STOP_NETWORK);
+    new HostProgramsImage(engine).remove();
+    String signalContainer = createContainer(networkName(token, manager, isManager));
+    String waitingProbe = createContainer(WAITING_NETWORK);
+    String stopProbe = createContainer(STOP_NETWORK);
     FutureTask<?> signal =
         new FutureTask<>(
             () -> {
               while (true) {
                 Progress.sleep(Duration.ofSeconds(1));
-                if (networkExists(stop)) {
-                  String _ = tryAction(own, "stop");
-                } else if (isNetworkMissing(own)
-                    && networkExists(waiting)
-                    && isNetworkMissing(own)) {
+                if (networkExists(stopProbe)) {
+                  String _ = tryAction(signalContainer, "stop");
+                } else if (isNetworkMissing(signalContainer)
+                    && networkExists(waitingProbe)
+                    && isNetworkMissing(signalContainer)) {
                   return true;
                 }
               }
@@ -170,13 +170,13 @@ record ReadySignals(ApiClient engine) {
     ObjectNode request =
         PlainJson.MAPPER
             .createObjectNode()
-            .put("Image", new HostPrograms(engine).image())
+            .put("Image", new HostProgramsImage(engine).image())
             .put("StopSignal", "KILL");
     request.putArray("Cmd").add("sleep").add(Long.toString(SIGNAL_DURATION.toSeconds()));
     request
         .withObject("/HostConfig")
         .put("NetworkMode", network)
-        .set("Mounts", HostPrograms.mounts());
+        .set("Mounts", HostProgramsImage.mounts());
     return engine.post("/containers/create", request).path("Id").asText();
   }
 

@@ -50,7 +50,7 @@ record SavedSwarm(
     return settings.path("ID").asText();
   }
 
-  SortedMap<String, String> secretValues() {
+  SortedMap<String, String> base64Secrets() {
     SortedMap<String, String> values = new TreeMap<>();
     secrets.forEach((name, value) -> values.put(name, value.data()));
     return values;

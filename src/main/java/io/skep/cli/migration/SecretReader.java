@@ -52,7 +52,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
       if (!name.contains("/") && Files.isRegularFile(file)) {
         // Read one byte over the limit, so that an oversized secret is rejected, not truncated.
         try (InputStream in = Files.newInputStream(file)) {
-          values.put(name, base64(in.readNBytes(PayloadSpecs.SECRET_LIMIT + 1)));
+          values.put(name, base64(in.readNBytes(PayloadSpecs.SECRET_LIMIT_BYTES + 1)));
         } catch (IOException e) {
           throw new CommandFailed("--secrets: " + e);
         }
@@ -80,31 +80,31 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
   /** Removes the service and its image, including leftovers of an interrupted command. */
   void removeService() {
     for (JsonNode service : engine.get("/services?filters=" + filter("name", SERVICE))) {
-      if (service.at("/Spec/Labels").has(HostPrograms.LABEL)) {
+      if (service.at("/Spec/Labels").has(HostProgramsImage.LABEL)) {
         engine.call(Method.DELETE, "/services/" + service.path("ID").asText(), "");
       }
     }
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> {
-          new HostPrograms(engine).remove();
+          new HostProgramsImage(engine).remove();
           return List.of();
         });
   }
 
   private String startService(List<String> names, Map<String, String> ids) {
     ObjectNode spec = PlainJson.MAPPER.createObjectNode().put("Name", SERVICE);
-    spec.withObject("/Labels").put(HostPrograms.LABEL, "1");
+    spec.withObject("/Labels").put(HostProgramsImage.LABEL, "1");
     ObjectNode task = spec.withObject("/TaskTemplate");
     task.withObject("/RestartPolicy").put("Condition", "none");
     task.withObject("/LogDriver").put("Name", "none");
     task.withObject("/Placement").putArray("Constraints").add("node.id==" + node);
     ObjectNode container =
         task.withObject("/ContainerSpec")
-            .put("Image", new HostPrograms(engine).image())
+            .put("Image", new HostProgramsImage(engine).image())
             .put("StopSignal", "KILL");
     container.putArray("Command").add("sleep").add("600");
-    container.set("Mounts", HostPrograms.mounts());
+    container.set("Mounts", HostProgramsImage.mounts());
     ArrayNode secrets = container.putArray("Secrets");
     for (String name : names) {
       ObjectNode secret =
@@ -154,7 +154,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
     } catch (IOException e) {
       throw new CommandFailed("secret " + name + ": " + e);
     }
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> engine.get(exec + "/json").path("Running").asBoolean() ? List.of("cat") : List.of());
     if (engine.get(exec + "/json").path("ExitCode").asInt(1) != 0 || value.size() == 0) {

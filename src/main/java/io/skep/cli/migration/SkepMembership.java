@@ -50,7 +50,7 @@ record SkepMembership(ApiClient api, Progress progress) {
     if (!isInSwarm()) {
       api.post("/swarm/init", nodeAddresses.setAll(initRequest(saved)));
     }
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT, () -> state().equals("active") ? List.of() : List.of("Skep, which is " + state()));
     String id = api.get("/swarm").path("ID").asText();
     if (!id.equals(saved.id())) {
@@ -81,7 +81,7 @@ record SkepMembership(ApiClient api, Progress progress) {
   void join(String manager, String token, ObjectNode addresses) {
     addresses.put("JoinToken", token).put("Availability", ImportPlan.JOIN_AVAILABILITY);
     addresses.putArray("RemoteAddrs").add(manager);
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> {
           if (!isInSwarm()) {
@@ -96,7 +96,7 @@ record SkepMembership(ApiClient api, Progress progress) {
 
   /** Leaves the swarm. The daemon stops the tasks first, and keeps the history on disk. */
   void leave() {
-    progress.require(
+    progress.awaitOrFail(
         TIMEOUT,
         () -> {
           if (isInSwarm()) {

@@ -44,18 +44,18 @@ final class SwarmCapture {
    * tokens) of a previous capture, because other hosts may already be waiting with those tokens.
    */
   SavedSwarm read(MigratingHost host, Optional<SavedSwarm> previous) throws IOException {
-    JsonNode membership = host.docker().info();
+    JsonNode membership = host.dockerSwarm().info();
     if (!membership.path("ControlAvailable").asBoolean()) {
       throw new CommandFailed(
           "this host's engine is %s (expected: a manager of Docker Swarm)"
-              .formatted(host.docker().isInSwarm() ? "no active manager" : "in no swarm"));
+              .formatted(host.dockerSwarm().isInSwarm() ? "no active manager" : "in no swarm"));
     }
     ApiClient engine = host.engine();
     ObjectNode settings = engine.get("/swarm").deepCopy();
     settings.remove("JoinTokens");
     String id = settings.path("ID").asText();
     Optional<SavedSwarm> sameSwarm = previous.filter(it -> it.id().equals(id));
-    Inventory inventory = SwarmReader.source(engine);
+    Inventory inventory = SwarmReader.importSource(engine);
     Inventory.Node self = inventory.node(membership.path("NodeID").asText()).orElseThrow();
     return new SavedSwarm(
         settings,
@@ -92,11 +92,13 @@ final class SwarmCapture {
     found.forEach(
         (name, data) -> {
           int size = Base64.getDecoder().decode(data).length;
-          if (size == 0 || size >= PayloadSpecs.SECRET_LIMIT) {
+          if (size == 0 || size >= PayloadSpecs.SECRET_LIMIT_BYTES) {
             throw new CommandFailed(
                 "--secrets: the file %s is %s (expected: 1 to %d bytes)"
                     .formatted(
-                        name, size == 0 ? "empty" : "too large", PayloadSpecs.SECRET_LIMIT - 1));
+                        name,
+                        size == 0 ? "empty" : "too large",
+                        PayloadSpecs.SECRET_LIMIT_BYTES - 1));
           }
         });
     readable.keySet().removeIf(name -> values.containsKey(name) || found.containsKey(name));

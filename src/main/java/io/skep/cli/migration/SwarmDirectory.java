@@ -103,7 +103,7 @@ record SwarmDirectory(Path root, Path backupDir) {
         Directories.sync(each);
       }
       Directories.delete(backupDir);
-      deleteLinks();
+      deleteLinkedCopy();
       Directories.move(next, linkDir());
     }
     Directories.delete(next);
@@ -134,10 +134,10 @@ record SwarmDirectory(Path root, Path backupDir) {
         Directories.move(next, backupDir);
       }
     }
-    deleteLinks();
+    deleteLinkedCopy();
   }
 
-  void deleteLinks() throws IOException {
+  void deleteLinkedCopy() throws IOException {
     Directories.delete(linkDir());
   }
 

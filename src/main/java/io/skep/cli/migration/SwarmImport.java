@@ -52,7 +52,7 @@ record SwarmImport(
   /** Returns a row for each step of the plan, and executes only the selected steps. */
   ArrayNode run(Predicate<ImportStep> selected) {
     ImportPlan plan =
-        new ImportPlan(source, SwarmReader.target(target, source), secrets.keySet(), scope);
+        new ImportPlan(source, SwarmReader.importTarget(target, source), secrets.keySet(), scope);
     ArrayNode rows = PlainJson.MAPPER.createArrayNode();
     for (ImportStep step : plan.steps(findData(plan.dataToLocate()))) {
       ObjectNode row = addRow(rows, step);

@@ -7,7 +7,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.migration.Inventory;
 import io.skep.migration.ListedVolume;
 import io.skep.migration.ReturnHosts;
-import io.skep.migration.Rollouts;
+import io.skep.migration.RolloutDetector;
 import io.skep.migration.compose.SwarmObjects;
 import io.skep.model.Immutable;
 import io.skep.model.UrlText;
@@ -91,9 +91,9 @@ final class SwarmReader {
   }
 
   /** Reads the source of an import, without the migration's temporary service and networks. */
-  static Inventory source(ApiClient api) {
-    Rollouts rollouts = new Rollouts(api.get("/services"));
-    Inventory all = inventory(api, true, tasks(api, rollouts::add));
+  static Inventory importSource(ApiClient api) {
+    RolloutDetector rollouts = new RolloutDetector(api.get("/services"));
+    Inventory all = inventory(api, true, tasks(api, rollouts::addRunningTask));
     all.services().replaceAll((_, service) -> rollouts.withRollout(service));
     all.services().remove(SecretReader.SERVICE);
     all.networks().keySet().removeIf(ReadySignals::isSignalNetwork);
@@ -140,7 +140,7 @@ final class SwarmReader {
   }
 
   /** Reads the target of an import. Skips volumes if it can, as they need another permission. */
-  static Inventory target(ApiClient api, Inventory source) {
+  static Inventory importTarget(ApiClient api, Inventory source) {
     return inventory(api, !source.volumes().isEmpty(), Map.of());
   }
 

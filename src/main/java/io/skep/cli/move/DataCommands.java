@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
@@ -81,10 +81,10 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveClient moves = new MoveClient(api, Terminal.text(spec));
+        MoveClient moves = new MoveClient(api, Terminal.textWriter(spec));
         JsonNode plan = moves.plan("slot=" + UrlText.encode(slot), moveOptions);
         boolean refused = !MoveClient.refusedSlots(plan).isEmpty();
-        if (refused || !consent.isGiven("Move?", ScriptBehavior.ASKS_OR_FAILS)) {
+        if (refused || !consent.isConfirmed("Move?", ScriptDefault.ASKS_OR_FAILS)) {
           options.print(spec, plan, _ -> {});
           if (refused) {
             throw new CommandFailed("nothing was changed");
@@ -96,7 +96,7 @@ public final class DataCommands {
                 .createObjectNode()
                 .put("slot", slot)
                 .put("to", plan.at("/parts/0/to/id").asText());
-        String id = moves.start(plan, body, moveOptions);
+        String id = moves.startMove(plan, body, moveOptions);
         if (detach) {
           options.print(spec, moves.get(id), _ -> {});
           return 0;
@@ -125,14 +125,14 @@ public final class DataCommands {
         for (int i = 0; i < move.path("parts").size(); i++) {
           JsonNode part = move.path("parts").path(i);
           // A move's parts (groups of volumes) run in turn; "part" is the index of the current one.
-          int order = Integer.compare(i, move.path("part").asInt());
+          int vsCurrent = Integer.compare(i, move.path("part").asInt());
           boolean moved = part.path("moved").asBoolean();
           boolean failed = !move.path("problem").asText().isEmpty();
-          String waitsFor = order == 0 ? move.path("waitsFor").asText() : "";
+          String waitsFor = vsCurrent == 0 ? move.path("waitsFor").asText() : "";
           String state =
-              moved && (order < 0 || failed)
+              moved && (vsCurrent < 0 || failed)
                   ? "moved"
-                  : order > 0 && !failed ? "queued" : MoveText.state(move);
+                  : vsCurrent > 0 && !failed ? "queued" : MoveText.state(move);
           table.add(
               move.path("id").asText().replaceFirst("(?<=.{12}).*", ""),
               MoveText.slots(part),
@@ -163,7 +163,8 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        return reportResult(spec, options, new MoveClient(api, Terminal.text(spec)).follow(move));
+        return reportResult(
+            spec, options, new MoveClient(api, Terminal.textWriter(spec)).follow(move));
       }
     }
   }
@@ -180,10 +181,11 @@ public final class DataCommands {
     @Override
     public Integer call() throws InterruptedException {
       try (ApiClient api = options.connect()) {
-        MoveClient moves = new MoveClient(api, Terminal.text(spec));
+        MoveClient moves = new MoveClient(api, Terminal.textWriter(spec));
         JsonNode found = moves.get(move);
         String id = found.path("id").asText();
-        if (!consent.allows("cancel the move " + id + " from " + found.at("/from/name").asText())) {
+        if (!consent.confirm(
+            "cancel the move " + id + " from " + found.at("/from/name").asText())) {
           return 0;
         }
         api.post(

@@ -50,7 +50,7 @@ public final class MoveClient {
         .collect(Collectors.joining(", "));
   }
 
-  public String start(JsonNode plan, ObjectNode body, MoveOptions options) {
+  public String startMove(JsonNode plan, ObjectNode body, MoveOptions options) {
     body.put("leavePaths", options.leavePaths);
     if (!options.to.isEmpty()) {
       body.put("to", options.to);

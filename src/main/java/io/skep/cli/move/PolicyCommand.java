@@ -38,8 +38,8 @@ final class PolicyCommand implements Runnable {
     Optional.ofNullable(newPolicy)
         .flatMap(DataPolicy::validateDefault)
         .ifPresent(
-            fault -> {
-              throw new CommandFailed(fault);
+            error -> {
+              throw new CommandFailed(error);
             });
     try (ApiClient api = options.connect()) {
       if (newPolicy != null) {
@@ -47,7 +47,7 @@ final class PolicyCommand implements Runnable {
             newPolicy.equals("never")
                 ? "wait for their data without a time limit"
                 : "start without their data if their node is drained, or down for " + newPolicy;
-        if (!consent.allows("let the tasks of services without a policy of their own " + effect)) {
+        if (!consent.confirm("let the tasks of services without a policy of their own " + effect)) {
           return;
         }
         JsonNode swarm = api.get("/swarm");

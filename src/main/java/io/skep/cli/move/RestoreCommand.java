@@ -13,7 +13,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
@@ -105,7 +105,7 @@ final class RestoreCommand implements Callable<Integer> {
       }
       plan.path("effects").forEach(effect -> text.println(effect.asText()));
       text.println(describeBackup(plan));
-      if (!consent.isGiven("Restore?", ScriptBehavior.ASKS_OR_FAILS)) {
+      if (!consent.isConfirmed("Restore?", ScriptDefault.ASKS_OR_FAILS)) {
         options.print(spec, plan, _ -> {});
         return 0;
       }

@@ -1,6 +1,6 @@
 package io.skep.cli.output;
 
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import picocli.CommandLine.Option;
 
 /** The {@code --reveal} option, for commands whose output masks credentials by default. */
@@ -13,7 +13,7 @@ public final class RevealOption {
   }
 
   /** Returns the masking for values that the command formats itself. */
-  public Masking masking() {
-    return Masking.unless(reveal);
+  public SecretMasking masking() {
+    return SecretMasking.unlessRevealed(reveal);
   }
 }

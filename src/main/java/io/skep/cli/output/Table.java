@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Formats rows as columns that are as wide as their longest value. */
 public final class Table {
-  private static final String GAP = "  ";
+  private static final String SEPARATOR = "  ";
 
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -46,7 +46,7 @@ public final class Table {
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < columns; i++) {
-        line.append(Columns.padded(row.get(i), widths[i])).append(GAP);
+        line.append(Columns.padded(row.get(i), widths[i])).append(SEPARATOR);
       }
       out.println(line.toString().stripTrailing());
     }

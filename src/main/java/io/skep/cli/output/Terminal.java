@@ -75,7 +75,7 @@ public final class Terminal extends PrintWriter {
   }
 
   /** Returns the writer for human-readable text: stderr with {@code --json}, else stdout. */
-  public static PrintWriter text(CommandSpec command) {
+  public static PrintWriter textWriter(CommandSpec command) {
     PrintWriter out = command.commandLine().getOut();
     return out instanceof Terminal terminal && terminal.isJson
         ? command.commandLine().getErr()

@@ -127,14 +127,14 @@ public final class RunCommand implements Callable<Integer> {
     tty |= !noTty && !noInput && !options.json && Terminal.isAttached();
     // A client without a timeout, because sending input blocks until the command reads it.
     try (ApiClient api = options.connect();
-        ApiClient controlApi = options.stream()) {
+        ApiClient controlApi = options.streamingClient()) {
       inBackground(() -> follow(api, controlApi));
       return exit.join();
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof CommandFailed failed)) {
         throw e;
       }
-      printNotice(NameHints.message(failed, options));
+      printNotice(NameHints.messageWithHint(failed, options));
       return EXIT_NOT_RUN;
     } finally {
       terminal.restore();
@@ -170,7 +170,7 @@ public final class RunCommand implements Callable<Integer> {
         .filter(each -> each.contains("=") || System.getenv(each) != null)
         .map(each -> each.contains("=") ? each : each + "=" + System.getenv(each))
         .forEach(body.putArray("Env")::add);
-    if (Arguments.isDamaged(body.toString())) {
+    if (Arguments.hasUndecodable(body.toString())) {
       throw new CommandFailed(
           "the command or a variable is not text in this locale (expected: UTF-8, with LANG=C.UTF-8)");
     }

@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.move.MoveClient;
 import io.skep.cli.move.MoveOptions;
 import io.skep.model.Default;
@@ -91,7 +91,7 @@ public final class DrainCommand implements Callable<Integer> {
         ObjectNode body =
             PlainJson.MAPPER.createObjectNode().put("drain", true).put("leaveData", leaveData);
         Optional.ofNullable(deadline).ifPresent(it -> body.put("deadline", it));
-        moveId = moves.start(movePlan, body, moveOptions);
+        moveId = moves.startMove(movePlan, body, moveOptions);
       }
       if (moveId.isEmpty()) {
         startDrain(api, id);
@@ -149,20 +149,20 @@ public final class DrainCommand implements Callable<Integer> {
   /** Prints the plan, and returns whether to carry it out. */
   private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode movePlan) {
     // A script needs --yes to move data, and with the default DRAIN_CONSENT to cause an outage.
-    ScriptBehavior scriptMode =
+    ScriptDefault scriptMode =
         movePlan != null || (!detach && causesOutage(plan) && api.hasDefault(Default.DRAIN_CONSENT))
-            ? ScriptBehavior.ASKS_OR_FAILS
-            : ScriptBehavior.ACTS;
+            ? ScriptDefault.ASKS_OR_FAILS
+            : ScriptDefault.ACTS;
     DrainText text = text(!options.json || consent.needsPreview(scriptMode));
     if (movePlan != null) {
       text.printPlanAfterMove(plan, movePlan);
-      return consent.isGiven("Move the data and drain?", scriptMode);
+      return consent.isConfirmed("Move the data and drain?", scriptMode);
     }
     text.printPlan(plan);
     JsonNode current = api.get("/nodes/" + plan.path("node").asText());
     if (current.at("/Spec/Availability").asText().equals("drain")) {
       return (deadline == null && !consent.dryRun)
-          || consent.isGiven("Change the deadline?", ScriptBehavior.ACTS);
+          || consent.isConfirmed("Change the deadline?", ScriptDefault.ACTS);
     }
     if (!leaveData) {
       requireNoDataLeft(plan);
@@ -171,7 +171,7 @@ public final class DrainCommand implements Callable<Integer> {
           .previewWriter()
           .println("the data of " + String.join(", ", servicesLeavingData(plan)) + " stay behind");
     }
-    return consent.isGiven("Drain?", scriptMode);
+    return consent.isConfirmed("Drain?", scriptMode);
   }
 
   /** Whether a service would go down, other than one that is set to wait for its data's node. */

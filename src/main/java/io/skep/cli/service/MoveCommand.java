@@ -62,7 +62,7 @@ public final class MoveCommand implements Callable<Integer> {
           spec.commandLine(),
           "Missing required parameter: 'ADDRESS', or --manager or --data-path-addr");
     }
-    if (!consent.allows(action())) {
+    if (!consent.confirm(action())) {
       return 0;
     }
     ObjectNode body =

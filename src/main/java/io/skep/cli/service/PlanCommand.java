@@ -46,7 +46,8 @@ public final class PlanCommand {
       @Option(names = "--spec", required = true, paramLabel = "FILE", description = SPEC_HELP)
           Path file) {
     try (ApiClient apiClient = connect(apiClientOptions)) {
-      return postAndPrint(apiClient, apiClientOptions, "/services/create?dryRun=true", read(file));
+      return postAndPrint(
+          apiClient, apiClientOptions, "/services/create?dryRun=true", readSpec(file));
     }
   }
 
@@ -76,7 +77,7 @@ public final class PlanCommand {
       @Option(names = "--force", description = "replace all tasks") boolean force) {
     try (ApiClient apiClient = connect(apiClientOptions)) {
       JsonNode current = apiClient.get("/services/" + UrlText.encode(service));
-      ObjectNode newSpec = file == null ? object(current.path("Spec")) : read(file);
+      ObjectNode newSpec = file == null ? requireObject(current.path("Spec")) : readSpec(file);
       if (image != null) {
         newSpec.withObject("/TaskTemplate/ContainerSpec").put("Image", image);
       }
@@ -116,7 +117,7 @@ public final class PlanCommand {
         }
         JsonNode current =
             apiClient.get("/services/" + UrlText.encode(target.substring(0, equals)));
-        ObjectNode newSpec = object(current.path("Spec"));
+        ObjectNode newSpec = requireObject(current.path("Spec"));
         scale(newSpec, Long.parseLong(target.substring(equals + 1)));
         exitCode =
             Math.max(
@@ -193,11 +194,11 @@ public final class PlanCommand {
         .formatted(current.path("ID").asText(), current.at("/Version/Index").asLong());
   }
 
-  private ObjectNode read(Path file) {
+  private ObjectNode readSpec(Path file) {
     return SpecFile.read(file, spec.commandLine().getErr());
   }
 
-  private static ObjectNode object(JsonNode node) {
+  private static ObjectNode requireObject(JsonNode node) {
     if (node instanceof ObjectNode object) {
       return object;
     }

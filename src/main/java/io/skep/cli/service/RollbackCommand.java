@@ -9,7 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.KnownServices;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -56,12 +56,12 @@ public final class RollbackCommand implements Callable<Integer> {
           revision == null
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
               : revision;
-      if (consent.needsPreview(ScriptBehavior.ACTS)) {
+      if (consent.needsPreview(ScriptDefault.ACTS)) {
         JsonNode plan =
             apiClient.call(
                 Request.Method.POST, path + "/rollback?dryRun=true&revision=" + target, "");
         PlanText.print(consent.previewWriter(), plan);
-        if (!consent.isGiven("Roll back to revision " + target + "?", ScriptBehavior.ACTS)) {
+        if (!consent.isConfirmed("Roll back to revision " + target + "?", ScriptDefault.ACTS)) {
           apiClientOptions.print(spec, plan, _ -> {});
           return 0;
         }
@@ -110,9 +110,9 @@ public final class RollbackCommand implements Callable<Integer> {
               next,
               PAGE_SIZE,
               true,
-              line -> {
-                if (line.path("changesApplication").asBoolean(true)) {
-                  last.set(line);
+              entry -> {
+                if (entry.path("changesApplication").asBoolean(true)) {
+                  last.set(entry);
                 }
               });
     } while (last.get().isMissingNode() && next != null);

@@ -114,10 +114,10 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
-      if (!consent.allows("skip the events of the subscription " + name + " up to " + index)) {
+      if (!consent.confirm("skip the events of the subscription " + name + " up to " + index)) {
         return 0;
       }
-      return send(
+      return sendAndPrintName(
           spec, apiClientOptions, Request.Method.POST, path(name) + "/ack?index=" + index, name);
     }
   }
@@ -137,10 +137,11 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
-      if (!consent.allows("send the undelivered events of " + name + " again")) {
+      if (!consent.confirm("send the undelivered events of " + name + " again")) {
         return 0;
       }
-      return send(spec, apiClientOptions, Request.Method.POST, path(name) + "/redeliver", name);
+      return sendAndPrintName(
+          spec, apiClientOptions, Request.Method.POST, path(name) + "/redeliver", name);
     }
   }
 
@@ -156,10 +157,10 @@ public final class SubscriptionCommand {
 
     @Override
     public Integer call() {
-      if (!consent.allows("remove the subscription " + name)) {
+      if (!consent.confirm("remove the subscription " + name)) {
         return 0;
       }
-      return send(spec, apiClientOptions, Request.Method.DELETE, path(name), name);
+      return sendAndPrintName(spec, apiClientOptions, Request.Method.DELETE, path(name), name);
     }
   }
 
@@ -167,7 +168,7 @@ public final class SubscriptionCommand {
     return PATH + "/" + UrlText.encode(name);
   }
 
-  private static int send(
+  private static int sendAndPrintName(
       CommandSpec spec,
       ApiClientOptions apiClientOptions,
       Request.Method method,

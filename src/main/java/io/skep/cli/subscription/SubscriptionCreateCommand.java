@@ -69,7 +69,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       paramLabel = "WHEN",
       description =
           "begin after this point in time: "
-              + PastMoment.FORMS
+              + PastMoment.FORMATS_HELP
               + "; 0 for the whole log (default: now)")
   @Nullable String after;
 
@@ -120,7 +120,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       body.put("commands", true);
     }
     if (after != null) {
-      String moment = PastMoment.of(after, Clock.system(ZoneId.systemDefault()));
+      String moment = PastMoment.endOf(after, Clock.system(ZoneId.systemDefault()));
       if (moment.matches("\\d+")) {
         body.put("after", Long.parseLong(moment));
       } else {
@@ -135,7 +135,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
     }
     ObjectNode target = body.putObject("webhook").put("url", webhook);
     if (retry != null) {
-      target.put("retrySeconds", Lifetime.of("retry", retry).toSeconds());
+      target.put("retrySeconds", Lifetime.parse("retry", retry).toSeconds());
     }
     put(target, "secret", secret == null ? null : read(secret));
     return body;

@@ -49,7 +49,7 @@ final class SubscriptionReadCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String query = "?told=true" + (follow ? "&follow=true" : ""); // told: with readable summaries
-    try (ApiClient apiClient = apiClientOptions.stream();
+    try (ApiClient apiClient = apiClientOptions.streamingClient();
         Response response = apiClient.open(SubscriptionCommand.path(name) + "/events" + query)) {
       lastEventId =
           ServerSentEvents.read(response.getBody(), (id, data) -> print(apiClient, id, data));

@@ -65,7 +65,7 @@ public final class TokenCommand {
     public Integer call() {
       ObjectNode body = PlainJson.MAPPER.createObjectNode();
       body.put("role", role)
-          .put("ttlSeconds", Lifetime.of("ttl", ttl).toSeconds())
+          .put("ttlSeconds", Lifetime.parse("ttl", ttl).toSeconds())
           .put("uses", uses);
       try (ApiClient apiClient = apiClientOptions.connect();
           Response response = apiClient.send(Request.Method.POST, PATH, body.toString())) {
@@ -128,7 +128,7 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      if (!consent.allows("revoke the join token " + id)) {
+      if (!consent.confirm("revoke the join token " + id)) {
         return 0;
       }
       try (ApiClient apiClient = apiClientOptions.connect();

@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptBehavior;
+import io.skep.cli.consent.Consent.ScriptDefault;
 import io.skep.cli.hosts.MaintenanceOptions;
 import io.skep.cli.hosts.NodeUpgrades;
 import io.skep.cli.hosts.PackageOptions;
@@ -34,7 +34,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private final Consent consent = new Consent();
 
   @Mixin private final PackageOptions packages = new PackageOptions();
-  @Mixin private final MaintenanceOptions upkeep = new MaintenanceOptions();
+  @Mixin private final MaintenanceOptions maintenance = new MaintenanceOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -65,7 +65,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       throw new CommandFailed("--of: " + release + " (expected: only with defaults)");
     }
     if (step.equals("nodes")) {
-      return new NodeUpgrades(spec, options, consent, packages, upkeep).run(nodes);
+      return new NodeUpgrades(spec, options, consent, packages, maintenance).run(nodes);
     }
     if (packages.hasAnyOption() || !nodes.isEmpty()) {
       throw new CommandFailed(
@@ -75,9 +75,9 @@ public final class UpgradeCommand implements Callable<Integer> {
       if (step.equals("defaults")) {
         return adoptDefaults(api);
       }
-      if (step.equals("finish") && consent.needsPreview(ScriptBehavior.ACTS)) {
+      if (step.equals("finish") && consent.needsPreview(ScriptDefault.ACTS)) {
         print(api.get("/skep/v1/upgrade"), consent.previewWriter());
-        if (!consent.allows("turn the new features on, after which no node can be downgraded")) {
+        if (!consent.confirm("turn the new features on, after which no node can be downgraded")) {
           return 0;
         }
       }
@@ -114,7 +114,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       options.print(
           spec, plan, out -> out.println("This would " + action + ". Nothing was changed."));
     } else if (plan.path("from").asText().equals(to)
-        || consent.allows(action, ScriptBehavior.ASKS_OR_FAILS)) {
+        || consent.confirm(action, ScriptDefault.ASKS_OR_FAILS)) {
       options.print(
           spec,
           api.call(Request.Method.POST, path, ""),
@@ -151,7 +151,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         ? ("There is no way back to Skep %s, which does not know event %d (%s). Skep %s can read"
                 + " the swarm until you run 'skep upgrade finish'.")
             .formatted(
-                Release.FIRST.version(),
+                Release.V0_1.version(),
                 closedBy.path("index").asLong(),
                 closedBy.path("feature").asText(),
                 oldest)

@@ -16,15 +16,15 @@ final class Relay {
   private static final int BUFFER_BYTES = 64 << 10;
 
   /** An upstream connection: its streams, how to half-close it, and how to close it. */
-  record Peer(InputStream in, OutputStream out, Closeable outputCloser, Closeable closer) {
-    static Peer of(Process process) {
+  record Upstream(InputStream in, OutputStream out, Closeable outputCloser, Closeable closer) {
+    static Upstream of(Process process) {
       OutputStream out = process.getOutputStream();
-      return new Peer(process.getInputStream(), out, out, process::destroy);
+      return new Upstream(process.getInputStream(), out, out, process::destroy);
     }
   }
 
   interface Connector {
-    Peer connect() throws IOException;
+    Upstream connect() throws IOException;
   }
 
   private Relay() {}
@@ -59,10 +59,10 @@ final class Relay {
 
   private static void serve(SocketChannel client, Connector connector) {
     try (client) {
-      Peer peer = connector.connect();
-      Thread.ofPlatform().daemon().start(() -> send(client, peer));
-      try (Closeable _ = peer.closer()) {
-        InputStream in = peer.in();
+      Upstream upstream = connector.connect();
+      Thread.ofPlatform().daemon().start(() -> send(client, upstream));
+      try (Closeable _ = upstream.closer()) {
+        InputStream in = upstream.in();
         byte[] bytes = new byte[BUFFER_BYTES];
         for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
           ByteBuffer rest = ByteBuffer.wrap(bytes, 0, count);
@@ -77,9 +77,9 @@ final class Relay {
   }
 
   /** Copies the client's data upstream, then only half-closes, as a response may be pending. */
-  private static void send(SocketChannel client, Peer peer) {
-    try (Closeable _ = peer.outputCloser()) {
-      OutputStream out = peer.out();
+  private static void send(SocketChannel client, Upstream upstream) {
+    try (Closeable _ = upstream.outputCloser()) {
+      OutputStream out = upstream.out();
       byte[] bytes = new byte[BUFFER_BYTES];
       ByteBuffer buffer = ByteBuffer.wrap(bytes);
       while (client.read(buffer.clear()) >= 0) {

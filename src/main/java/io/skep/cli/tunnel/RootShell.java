@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class RootShell implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_OUTPUT_BYTES = 1 << 20;
-  private static final String MARKER = "skep-login";
+  private static final String LOGIN_MARKER = "skep-login";
 
   /** Prints the user and the connection's addresses, and keeps the SSH connection open. */
   private static final String LOGIN_COMMAND =
-      "sh -c 'echo " + MARKER + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
+      "sh -c 'echo " + LOGIN_MARKER + " $(id -un) $(id -u) $SSH_CONNECTION; exec cat >/dev/null'";
 
   private static final String DIAL_COMMAND =
       "exec docker --host unix:///run/skep/skep.sock system dial-stdio";
@@ -60,7 +60,7 @@ public final class RootShell implements AutoCloseable {
     this.listener =
         Relay.listen(
             UnixDomainSocketAddress.of(socket()),
-            () -> Relay.Peer.of(start(DIAL_COMMAND).process()));
+            () -> Relay.Upstream.of(start(DIAL_COMMAND).process()));
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
 
@@ -95,7 +95,7 @@ public final class RootShell implements AutoCloseable {
     SshProcess started = ssh.login(LOGIN_COMMAND);
     String line = Objects.requireNonNullElse(started.process().inputReader(UTF_8).readLine(), "");
     List<String> fields = List.of(line.split(" ", -1));
-    if (!fields.getFirst().equals(MARKER) || fields.size() < 3) {
+    if (!fields.getFirst().equals(LOGIN_MARKER) || fields.size() < 3) {
       started.process().destroy();
       throw new IOException(
           line.isEmpty()
@@ -147,7 +147,7 @@ public final class RootShell implements AutoCloseable {
   private SshProcess start(String script) throws IOException {
     SshProcess current = login;
     if (current == null || !current.process().isAlive()) {
-      throw new IOException("the connection to " + address.login() + " is lost");
+      throw new IOException("the connection to " + address.userAndHost() + " is lost");
     }
     String encoded = Base64.getEncoder().encodeToString(script.getBytes(UTF_8));
     SshProcess started =

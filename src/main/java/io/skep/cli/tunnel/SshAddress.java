@@ -43,13 +43,13 @@ public record SshAddress(String user, String host, String port, String socket) {
   }
 
   /** Parses {@code [USER@]HOST[:PORT]}, with or without {@code ssh://}; empty if invalid. */
-  public static Optional<SshAddress> parseLogin(String text) {
+  public static Optional<SshAddress> parseUserAndHost(String text) {
     return parse(text.startsWith("ssh://") ? text : "ssh://" + text)
         .filter(address -> address.socket.isEmpty());
   }
 
   /** Returns {@code [USER@]HOST[:PORT]}. */
-  public String login() {
+  public String userAndHost() {
     return (user.isEmpty() ? "" : user + "@")
         + (host.contains(":") ? "[" + host + "]" : host)
         + (port.isEmpty() ? "" : ":" + port);

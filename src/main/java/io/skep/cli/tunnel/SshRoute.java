@@ -46,7 +46,7 @@ final class SshRoute {
   }
 
   String name() {
-    return configured.login();
+    return configured.userAndHost();
   }
 
   SshProcesses ssh() {

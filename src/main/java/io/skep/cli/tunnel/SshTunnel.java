@@ -78,7 +78,7 @@ public final class SshTunnel implements AutoCloseable {
             UnixDomainSocketAddress.of(socket()),
             () -> {
               open();
-              return Relay.Peer.of(route.dial().process());
+              return Relay.Upstream.of(route.dial().process());
             }));
   }
 
@@ -163,7 +163,7 @@ public final class SshTunnel implements AutoCloseable {
             local,
             () -> {
               open();
-              return Relay.Peer.of(route.ssh().forward(target).process());
+              return Relay.Upstream.of(route.ssh().forward(target).process());
             });
     listeners.add(listener);
     return listener.socket().getLocalPort();

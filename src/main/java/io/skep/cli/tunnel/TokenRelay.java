@@ -37,10 +37,10 @@ public final class TokenRelay {
     return Relay.listen(
         UnixDomainSocketAddress.of(socket),
         () -> {
-          Relay.Peer peer = daemon.getScheme().equals("unix") ? unix(daemon) : tcp(daemon, tls);
+          Relay.Upstream peer = daemon.getScheme().equals("unix") ? unix(daemon) : tcp(daemon, tls);
           return authorization == null
               ? peer
-              : new Relay.Peer(
+              : new Relay.Upstream(
                   peer.in(),
                   new AuthorizingStream(peer.out(), authorization),
                   peer.outputCloser(),
@@ -48,16 +48,16 @@ public final class TokenRelay {
         });
   }
 
-  private static Relay.Peer unix(URI daemon) throws IOException {
+  private static Relay.Upstream unix(URI daemon) throws IOException {
     SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(daemon.getPath()));
-    return new Relay.Peer(
+    return new Relay.Upstream(
         Channels.newInputStream(channel),
         Channels.newOutputStream(channel),
         channel::shutdownOutput,
         channel);
   }
 
-  private static Relay.Peer tcp(URI daemon, @Nullable SSLContext tls) throws IOException {
+  private static Relay.Upstream tcp(URI daemon, @Nullable SSLContext tls) throws IOException {
     int port = daemon.getPort() > 0 ? daemon.getPort() : tls == null ? 80 : 443;
     Socket socket = new Socket();
     socket.setTcpNoDelay(true);
@@ -70,7 +70,7 @@ public final class TokenRelay {
       secure.setSSLParameters(parameters);
       socket = secure;
     }
-    return new Relay.Peer(
+    return new Relay.Upstream(
         socket.getInputStream(), socket.getOutputStream(), socket::shutdownOutput, socket);
   }
 

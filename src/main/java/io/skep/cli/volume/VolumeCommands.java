@@ -78,7 +78,7 @@ public final class VolumeCommands {
 
     @Override
     public Integer call() {
-      if (!consent.allows(
+      if (!consent.confirm(
           "take the volume %s from %s. If a node still writes to it, the data may be damaged"
               .formatted(volume, node.isEmpty() ? "its nodes that are down or removed" : node))) {
         return 0;

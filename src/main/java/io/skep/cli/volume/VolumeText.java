@@ -29,7 +29,7 @@ final class VolumeText {
           volume
               .path("nodes")
               .valueStream()
-              .map(VolumeText::node)
+              .map(VolumeText::describeNode)
               .collect(Collectors.joining(", ")));
       volume
           .path("problems")
@@ -45,7 +45,7 @@ final class VolumeText {
     }
   }
 
-  private static String node(JsonNode node) {
+  private static String describeNode(JsonNode node) {
     String tasks = String.join(" ", node.path("tasks").findValuesAsText("name"));
     return "%s (%s%s)"
         .formatted(

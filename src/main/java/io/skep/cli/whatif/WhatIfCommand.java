@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
           + " differs from what happened."
     })
 public final class WhatIfCommand implements Callable<Integer> {
-  private static final String FROM_HELP = "the start: " + PastMoment.FORMS;
+  private static final String FROM_HELP = "the start: " + PastMoment.FORMATS_HELP;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
 
@@ -91,9 +91,9 @@ public final class WhatIfCommand implements Callable<Integer> {
 
   private ObjectNode buildRequest() {
     ObjectNode request = PlainJson.MAPPER.createObjectNode();
-    request.put("from", PastMoment.from(from, clock));
+    request.put("from", PastMoment.startOf(from, clock));
     if (to != null) {
-      request.put("to", PastMoment.of(to, clock));
+      request.put("to", PastMoment.endOf(to, clock));
     }
     without.forEach(request.putArray("withoutNodes")::add);
     ArrayNode nodes = request.putArray("addNodes");
@@ -109,7 +109,7 @@ public final class WhatIfCommand implements Callable<Integer> {
   /** Sends the request, shows progress while the replay runs, and returns the report. */
   private JsonNode fetchReport(ObjectNode request) {
     AtomicReference<@Nullable JsonNode> report = new AtomicReference<>();
-    try (ApiClient apiClient = apiClientOptions.stream();
+    try (ApiClient apiClient = apiClientOptions.streamingClient();
         ProgressLine line = new ProgressLine(spec.commandLine().getErr());
         Response response =
             apiClient.send(Request.Method.POST, "/skep/v1/what-if", request.toString())) {

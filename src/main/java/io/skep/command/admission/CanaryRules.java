@@ -42,10 +42,10 @@ public final class CanaryRules {
     if (!setsUserSpec || CanaryPolicy.of(next).isEmpty()) {
       return Optional.empty();
     }
-    if (view.cluster() != null && !view.allows(Feature.CANARIES)) {
+    if (view.cluster() != null && !view.supports(Feature.CANARIES)) {
       return before != null && CanaryPolicy.of(before.spec()).isPresent()
           ? Optional.empty()
-          : Optional.of(SpecFault.malformed(Feature.CANARIES.refusal().message()));
+          : Optional.of(SpecFault.malformed(Feature.CANARIES.unsupportedRejection().message()));
     }
     CanaryStep step = before == null ? null : CanaryStep.of(before, next);
     if (before == null) {
@@ -54,14 +54,14 @@ public final class CanaryRules {
     if (step == null || step == CanaryStep.END) {
       return Optional.empty();
     }
-    return findRemovedEndpoint(view, before.stable().spec(), next)
+    return findRemovedEndpoint(view, before.withoutCanaries().spec(), next)
         .<Rejection>map(
             removed ->
                 SpecFault.malformed(
                     ("canaries cannot try a change of %s, as the old tasks would lose it at once"
                             + " (expected: %s=0 for this update)")
                         .formatted(removed, CanaryPolicy.LABEL)))
-        .or(() -> checkVolumeSharing(view, before.stable().spec(), next));
+        .or(() -> checkVolumeSharing(view, before.withoutCanaries().spec(), next));
   }
 
   /**
@@ -78,7 +78,7 @@ public final class CanaryRules {
             .anyMatch(
                 old ->
                     old.selects(volume.spec())
-                        && !volume.mode().allows(mount.writes(), old.writes()))) {
+                        && !volume.mode().allowsTogether(mount.writes(), old.writes()))) {
           return Optional.of(
               SpecFault.malformed(
                   ("a canary cannot use volume %s beside the old task, as it has sharing %s"
@@ -115,7 +115,7 @@ public final class CanaryRules {
 
   private static List<NetworkId> networks(SwarmView view, ServiceSpec spec) {
     return Endpoints.networks(spec).stream()
-        .flatMap(each -> Stream.ofNullable(Endpoints.idOf(each.target(), view.shared())))
+        .flatMap(each -> Stream.ofNullable(Endpoints.findNetworkId(each.target(), view.shared())))
         .toList();
   }
 

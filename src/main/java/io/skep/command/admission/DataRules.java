@@ -24,8 +24,8 @@ public final class DataRules {
   }
 
   private static Optional<Rejection> check(SwarmView view, DataEvent event) {
-    if (!view.allows(Feature.VOLUME_RECORDS)) {
-      return Optional.of(Feature.VOLUME_RECORDS.refusal());
+    if (!view.supports(Feature.VOLUME_RECORDS)) {
+      return Optional.of(Feature.VOLUME_RECORDS.unsupportedRejection());
     }
     if (event instanceof DataEvent.OfVolume it
         && new LocalData(view)

@@ -29,11 +29,11 @@ public final class DeploymentRules {
 
   /** Returns why a deployment of the stack cannot start; empty if it can. */
   public static Optional<Rejection> checkStart(SwarmView view, String stack) {
-    return view.cluster() != null && !view.allows(Feature.DEPLOYMENTS)
-        ? Optional.of(Feature.DEPLOYMENTS.refusal())
+    return view.cluster() != null && !view.supports(Feature.DEPLOYMENTS)
+        ? Optional.of(Feature.DEPLOYMENTS.unsupportedRejection())
         : view.shared()
             .deployments()
-            .underWay(stack)
+            .inProgress(stack)
             .map(other -> new DeploymentRejection.StackBusy(stack, other));
   }
 }

@@ -32,14 +32,14 @@ final class DeviceRules {
             && requested.equals(DeviceLabel.labelValue(before.spec().taskTemplate())))) {
       return Optional.empty();
     }
-    return view.allows(Feature.DEVICES)
+    return view.supports(Feature.DEVICES)
         ? DeviceLabel.validate(requested).map(Rejection.class::cast)
-        : Optional.of(Feature.DEVICES.refusal());
+        : Optional.of(Feature.DEVICES.unsupportedRejection());
   }
 
   /** Refuses to finish an upgrade by which services would gain devices. */
   static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
-    if (view.allows(Feature.DEVICES) || !Feature.DEVICES.isIn(format)) {
+    if (view.supports(Feature.DEVICES) || !Feature.DEVICES.existsInFormat(format)) {
       return Optional.empty();
     }
     String names =

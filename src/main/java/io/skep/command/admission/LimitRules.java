@@ -57,7 +57,7 @@ public final class LimitRules {
         switch (command) {
           // Always allowed: the orchestrator has checked the spec, and could not react to a full
           // swarm.
-          case ServiceCommand.FallBackService back -> Claim.NOTHING;
+          case ServiceCommand.RollBackFailedUpdate rollback -> Claim.NOTHING;
           case ServiceCommand.SetUpdateStatus status -> null;
           case ServiceCommand.PromoteCanaries promote -> null;
           case ServiceCommand other -> {
@@ -87,7 +87,7 @@ public final class LimitRules {
           case PayloadCommand.RemovePayload remove -> Claim.NOTHING;
           case NetworkCommand.RemoveNetwork remove -> Claim.NOTHING;
           case VolumeCommand.RemoveVolume remove -> Claim.NOTHING;
-          case VolumeCommand.RecordStep step
+          case VolumeCommand.RecordDriverCall step
               when step.outcome() instanceof VolumeEvent.VolumeRemoved
                   || step.outcome() instanceof VolumeEvent.VolumeDetached ->
               Claim.NOTHING;
@@ -98,7 +98,7 @@ public final class LimitRules {
   }
 
   /** Returns the limit that these specs would exceed together. Measures the whole swarm. */
-  public static Optional<Exceeded> checkTogether(
+  public static Optional<Exceeded> checkSwarmTotals(
       Limits limits, SwarmView view, Map<ServiceId, ServiceSpec> specs) {
     Usage usage = new Usage(limits, view);
     for (Map.Entry<ServiceId, ServiceSpec> each : specs.entrySet()) {
@@ -115,14 +115,14 @@ public final class LimitRules {
   }
 
   /** Returns the limit that this spec alone would exceed, regardless of the rest of the swarm. */
-  public static Optional<Exceeded> checkAlone(
+  public static Optional<Exceeded> checkPerService(
       Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     return ServiceLimits.check(
         limits, view.service(id).map(entry -> entry.value().spec()).orElse(null), spec);
   }
 
   private static Claim serviceClaim(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
-    return new Claim(checkAlone(limits, view, id, spec), demand(limits, view, id, spec));
+    return new Claim(checkPerService(limits, view, id, spec), demand(limits, view, id, spec));
   }
 
   /**
@@ -131,7 +131,7 @@ public final class LimitRules {
    */
   private static Demand demand(Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     boolean global = spec.isGlobal();
-    long tasks = global ? view.nodes().size() : ServiceLimits.tasks(spec);
+    long tasks = global ? view.nodes().size() : ServiceLimits.slotCount(spec);
     Size size = Size.of(spec);
     Demand requested = Demand.ofService(size, tasks);
     Limit countLimit = spec.runsToCompletion() ? Limit.COMPLETIONS : Limit.REPLICAS;
@@ -146,7 +146,7 @@ public final class LimitRules {
       Limits limits, Supplier<Optional<Object>> currentSpec, Object spec, long payloadBytes) {
     Size size = Size.of(spec);
     return new Claim(
-        checkSpecSize(limits, currentSpec, size), Demand.ofObject(size.memory() + payloadBytes));
+        checkSpecSize(limits, currentSpec, size), Demand.ofObject(size.heapBytes() + payloadBytes));
   }
 
   private static Claim sizeOnlyClaim(
@@ -171,7 +171,8 @@ public final class LimitRules {
                   case ServiceSpec service -> demand(limits, view, new ServiceId(id), service);
                   case SubscriptionSpec subscription -> Demand.ofSubscription(Size.of(spec));
                   case SwarmSpec swarm -> Demand.NONE;
-                  default -> Demand.ofObject(Size.of(spec).memory() + payloadBytes(view, kind, id));
+                  default ->
+                      Demand.ofObject(Size.of(spec).heapBytes() + payloadBytes(view, kind, id));
                 })
         .orElse(Demand.NONE);
   }

@@ -28,8 +28,8 @@ public final class MoveRules {
   }
 
   private static Optional<Rejection> check(SwarmView view, MoveSpec spec) {
-    if (!view.allows(Feature.DATA_MOVES)) {
-      return Optional.of(Feature.DATA_MOVES.refusal());
+    if (!view.supports(Feature.DATA_MOVES)) {
+      return Optional.of(Feature.DATA_MOVES.unsupportedRejection());
     }
     Moves moves = view.shared().moves();
     if (moves.underWay().size() >= MAX_ACTIVE_MOVES) {
@@ -41,8 +41,8 @@ public final class MoveRules {
       for (String volume : part.volumes()) {
         Optional<MoveId> other =
             moves
-                .claimingMove(spec.from().id(), volume)
-                .or(() -> moves.claimingMove(part.to().id(), volume));
+                .pendingMoveOf(spec.from().id(), volume)
+                .or(() -> moves.pendingMoveOf(part.to().id(), volume));
         if (other.isPresent()) {
           return Optional.of(
               new MoveRejection("volume " + volume + " is part of the move " + other.get()));

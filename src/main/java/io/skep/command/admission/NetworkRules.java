@@ -69,7 +69,7 @@ public final class NetworkRules {
   }
 
   private static boolean needsSubnet(NetworkSpec spec) {
-    return !spec.predefined() && spec.spansSwarm();
+    return !spec.predefined() && spec.usesOverlayDriver();
   }
 
   private static Optional<Rejection> checkCreation(SwarmView view, NetworkId id, NetworkSpec spec) {
@@ -158,7 +158,7 @@ public final class NetworkRules {
       }
     }
     return view.tasks().entrySet().stream()
-        .filter(each -> runsIn(id, each.getValue().value(), view))
+        .filter(each -> keepsInUse(id, each.getValue().value(), view))
         .map(Map.Entry::getKey)
         .map(TaskId::value)
         .min(String::compareTo)
@@ -167,14 +167,14 @@ public final class NetworkRules {
 
   static boolean isReferenced(NetworkId id, List<NetworkAttachment> networks, SwarmView view) {
     return networks.stream()
-        .anyMatch(each -> id.equals(Endpoints.idOf(each.target(), view.shared())));
+        .anyMatch(each -> id.equals(Endpoints.findNetworkId(each.target(), view.shared())));
   }
 
   /**
    * Tasks of a removed service do not count, because they are about to stop. In Docker Swarm they
    * do, which can leave a removed stack's networks behind.
    */
-  private static boolean runsIn(NetworkId id, Task task, SwarmView view) {
+  private static boolean keepsInUse(NetworkId id, Task task, SwarmView view) {
     List<NetworkAttachment> networks = task.spec().networks();
     return networks != null
         && !task.desired().isAfter(TaskState.RUNNING)

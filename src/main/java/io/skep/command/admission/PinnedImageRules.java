@@ -20,14 +20,14 @@ final class PinnedImageRules {
 
   static Optional<Rejection> check(SwarmView view, @Nullable Service before, ServiceSpec spec) {
     return PinnedImage.of(spec.image())
-        .filter(_ -> !view.allows(Feature.IMAGE_SENDING))
+        .filter(_ -> !view.supports(Feature.IMAGE_SENDING))
         .filter(_ -> before == null || !before.spec().image().equals(spec.image()))
-        .map(_ -> Feature.IMAGE_SENDING.refusal());
+        .map(_ -> Feature.IMAGE_SENDING.unsupportedRejection());
   }
 
   /** Refuses to finish an upgrade by which services would gain access to other nodes' images. */
   static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
-    if (view.allows(Feature.IMAGE_SENDING) || !Feature.IMAGE_SENDING.isIn(format)) {
+    if (view.supports(Feature.IMAGE_SENDING) || !Feature.IMAGE_SENDING.existsInFormat(format)) {
       return Optional.empty();
     }
     return view.services().entrySet().stream()

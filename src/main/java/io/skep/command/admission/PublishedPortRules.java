@@ -35,10 +35,10 @@ final class PublishedPortRules {
       SwarmView view, @Nullable Service before, ServiceSpec spec) {
     PublishLabels requested = PublishLabels.of(spec.labels());
     return requested.equals(PublishLabels.NONE)
-            || view.allows(Feature.PUBLISH_ADDRESSES)
+            || view.supports(Feature.PUBLISH_ADDRESSES)
             || (before != null && requested.equals(PublishLabels.of(before.spec().labels())))
         ? Optional.empty()
-        : Optional.of(Feature.PUBLISH_ADDRESSES.refusal());
+        : Optional.of(Feature.PUBLISH_ADDRESSES.unsupportedRejection());
   }
 
   /** Adds the locks that keep concurrent commands from taking the same port. */

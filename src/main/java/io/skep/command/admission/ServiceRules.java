@@ -4,16 +4,16 @@ import io.skep.entity.network.Network;
 import io.skep.entity.service.AutomatedSpecs;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
-import io.skep.entity.service.ServiceCommand.Addressed;
 import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.FallBackService;
-import io.skep.entity.service.ServiceCommand.Plain;
+import io.skep.entity.service.ServiceCommand.InOldFormat;
 import io.skep.entity.service.ServiceCommand.RemoveService;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.WithAddresses;
 import io.skep.entity.service.ServiceRejection.JoinsIngress;
 import io.skep.entity.service.ServiceRejection.NameTaken;
 import io.skep.entity.service.ServiceRejection.NoIngressNetwork;
@@ -46,7 +46,7 @@ public final class ServiceRules {
 
   public static AdmissionRule of(SwarmView view, ServiceId id, ServiceCommand command) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    if (command instanceof ServiceCommand.PromoteCanaries promote && !promote.needless()) {
+    if (command instanceof ServiceCommand.PromoteCanaries promote && !promote.replacesNoTask()) {
       return new AdmissionRule(Map.of(), latest -> CanaryRules.checkPromotion(latest, id));
     }
     ServiceSpec next = nextSpec(before, command);
@@ -60,11 +60,11 @@ public final class ServiceRules {
 
   /** Wraps the command, if needed, so that its events fit the swarm's storage format version. */
   public static ServiceCommand forStorageFormat(SwarmView view, ServiceCommand command) {
-    return view.allows(Feature.AUTOMATIC_UPDATES) ? command : new Plain(command);
+    return view.supports(Feature.AUTOMATIC_UPDATES) ? command : new InOldFormat(command);
   }
 
   /** Returns the rule for a service that rolls back after a failed update. */
-  public static AdmissionRule forFallback(SwarmView view, ServiceId id) {
+  public static AdmissionRule forAutoRollback(SwarmView view, ServiceId id) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
     return of(view, id, before, fallbackSpec(before), false);
   }
@@ -93,7 +93,7 @@ public final class ServiceRules {
         .forEach(
             each -> {
               // The shared objects are the networks, secrets, configs and so on.
-              NetworkId existing = Endpoints.idOf(each.target(), view.shared());
+              NetworkId existing = Endpoints.findNetworkId(each.target(), view.shared());
               String network = existing == null ? target(each) : existing.value();
               locks.shared(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);
             });
@@ -106,9 +106,9 @@ public final class ServiceRules {
                 .or(() -> PublishedPortRules.checkSupported(latest, before, spec))
                 .or(() -> DomainRules.check(latest, id, before, spec))
                 .or(() -> DeviceRules.check(latest, before, spec))
-                .or(() -> OptionRules.check(latest, id, before, spec))
+                .or(() -> ContainerOptionRules.check(latest, id, before, spec))
                 .or(() -> PinnedImageRules.check(latest, before, spec))
-                .or(() -> FirstStartRules.check(latest, before, spec))
+                .or(() -> StartLabelRules.check(latest, before, spec))
                 .or(() -> creates ? checkNameFree(latest, id, name(spec)) : Optional.empty()));
   }
 
@@ -122,14 +122,14 @@ public final class ServiceRules {
     return switch (command) {
       case CreateService create -> AutomatedSpecs.clampReplicas(create.spec());
       case UpdateService update ->
-          before == null ? update.spec() : AutomatedSpecs.updated(before, update);
+          before == null ? update.spec() : AutomatedSpecs.afterUpdate(before, update);
       case ChangeAutomatically change -> AutomatedSpecs.clampReplicas(change.spec());
       // a user's rollback to any revision
-      case RevertService revert -> restoredSpec(before, revert.spec());
+      case RollBackToRevision revert -> restoredSpec(before, revert.spec());
       case RollBackService back -> previousSpec(before); // a user's rollback to the previous spec
-      case FallBackService back -> fallbackSpec(before); // the rollback of a failed update
-      case Plain plain -> nextSpec(before, plain.command());
-      case Addressed addressed -> nextSpec(before, addressed.command());
+      case RollBackFailedUpdate back -> fallbackSpec(before); // the rollback of a failed update
+      case InOldFormat plain -> nextSpec(before, plain.command());
+      case WithAddresses addressed -> nextSpec(before, addressed.command());
       case SetUpdateStatus set -> null;
       case ServiceCommand.PromoteCanaries promote -> null;
       case RemoveService remove -> null;
@@ -137,7 +137,7 @@ public final class ServiceRules {
   }
 
   private static @Nullable ServiceSpec fallbackSpec(@Nullable Service before) {
-    return before == null ? null : AutomatedSpecs.fallback(before);
+    return before == null ? null : AutomatedSpecs.rollbackTarget(before);
   }
 
   private static @Nullable ServiceSpec previousSpec(@Nullable Service before) {
@@ -178,7 +178,7 @@ public final class ServiceRules {
 
   private static Optional<Rejection> checkNetworks(SwarmView view, ServiceSpec spec) {
     for (NetworkAttachment each : Endpoints.networks(spec)) {
-      NetworkId id = Endpoints.idOf(each.target(), view.shared());
+      NetworkId id = Endpoints.findNetworkId(each.target(), view.shared());
       if (id == null) {
         // Docker Engine's message; false means that the engine, not a manager, reports it.
         String message = "network " + target(each) + " not found";

@@ -17,6 +17,6 @@ public final class SubscriptionRules {
     String name = create.spec().name();
     return new AdmissionRule(
         Map.of(LockNames.name(EntityKind.SUBSCRIPTION, name), id.value()),
-        view -> PayloadUseRules.checkNameFree(view, EntityKind.SUBSCRIPTION, id.value(), name));
+        view -> SecretConfigRules.checkNameFree(view, EntityKind.SUBSCRIPTION, id.value(), name));
   }
 }

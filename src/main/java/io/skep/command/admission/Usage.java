@@ -23,16 +23,16 @@ public final class Usage {
   public Usage(Limits limits, SwarmView view) {
     this.limits = limits;
     SharedObjects shared = view.shared();
-    view.services().keySet().forEach(id -> measure(view, EntityKind.SERVICE, id.value()));
-    view.nodes().keySet().forEach(id -> measure(view, EntityKind.NODE, id.value()));
-    shared.secrets().keySet().forEach(id -> measure(view, EntityKind.SECRET, id.value()));
-    shared.configs().keySet().forEach(id -> measure(view, EntityKind.CONFIG, id.value()));
-    shared.networks().keySet().forEach(id -> measure(view, EntityKind.NETWORK, id.value()));
-    shared.volumes().all().keySet().forEach(id -> measure(view, EntityKind.VOLUME, id.value()));
+    view.services().keySet().forEach(id -> recount(view, EntityKind.SERVICE, id.value()));
+    view.nodes().keySet().forEach(id -> recount(view, EntityKind.NODE, id.value()));
+    shared.secrets().keySet().forEach(id -> recount(view, EntityKind.SECRET, id.value()));
+    shared.configs().keySet().forEach(id -> recount(view, EntityKind.CONFIG, id.value()));
+    shared.networks().keySet().forEach(id -> recount(view, EntityKind.NETWORK, id.value()));
+    shared.volumes().all().keySet().forEach(id -> recount(view, EntityKind.VOLUME, id.value()));
     shared
         .subscriptions()
         .keySet()
-        .forEach(id -> measure(view, EntityKind.SUBSCRIPTION, id.value()));
+        .forEach(id -> recount(view, EntityKind.SUBSCRIPTION, id.value()));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class Usage {
   }
 
   /** Replaces the object's recorded demand by its demand in this state of the swarm. */
-  public void measure(SwarmView view, EntityKind kind, String id) {
+  public void recount(SwarmView view, EntityKind kind, String id) {
     set(kind.persistenceId(id), LimitRules.currentDemand(limits, view, kind, id));
   }
 

@@ -61,7 +61,8 @@ public final class VolumeAdvice {
               + " has sharing readonly, so the mount must be too");
     }
     if (usable.size() < replicas
-        && usable.stream().noneMatch(it -> it.mode().allows(mount.writes(), mount.writes()))) {
+        && usable.stream()
+            .noneMatch(it -> it.mode().allowsTogether(mount.writes(), mount.writes()))) {
       return Optional.of(
           "only %d of %d replicas can run, as %s cannot be shared so (sharing %s)"
               .formatted(

@@ -28,7 +28,7 @@ public sealed interface VolumeRelease {
     if (volume.suspended()) { // no driver calls after a restore of the swarm
       return new Refused(new VolumeRejection.Suspended(volume.name()).message());
     }
-    List<Attachment> matching = matching(volume.activeAttachments(), node);
+    List<Attachment> matching = matching(volume.attachmentsWithAccess(), node);
     List<Attachment> onDownNodes =
         matching.stream()
             .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
@@ -46,9 +46,9 @@ public sealed interface VolumeRelease {
               .formatted(
                   volume.name(),
                   node.isEmpty() ? "on no node that is down or removed" : "not attached to " + node,
-                  volume.activeAttachments().isEmpty()
+                  volume.attachmentsWithAccess().isEmpty()
                       ? "no node"
-                      : hosts(volume.activeAttachments())));
+                      : hosts(volume.attachmentsWithAccess())));
     }
     if (!node.isEmpty() && selected.size() > 1) {
       return new Refused(

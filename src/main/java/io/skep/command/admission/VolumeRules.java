@@ -38,7 +38,7 @@ public final class VolumeRules {
           new AdmissionRule(locks(id, spec), view -> checkCreation(view, id, spec));
       case VolumeCommand.UpdateVolume update ->
           new AdmissionRule(ownLock, view -> checkVersion(view, id, update.version()));
-      case VolumeCommand.ReleaseVolume release ->
+      case VolumeCommand.ForceDetach release ->
           new AdmissionRule(ownLock, view -> checkRelease(view, id, release.released().node()));
       case VolumeCommand.RemoveVolume(boolean force) when !force ->
           new AdmissionRule(ownLock, view -> checkDeletion(view.shared().volumes(), id));
@@ -49,7 +49,9 @@ public final class VolumeRules {
   /** Refuses the deletion while a force-removed volume with the same data is still attached. */
   private static Optional<Rejection> checkDeletion(Volumes volumes, VolumeId id) {
     return volumes.predecessorsWithSameData(id).stream()
-            .anyMatch(twin -> !volumes.get(twin).orElseThrow().activeAttachments().isEmpty())
+            .anyMatch(
+                predecessor ->
+                    !volumes.get(predecessor).orElseThrow().attachmentsWithAccess().isEmpty())
         ? Optional.of(new VolumeRejection.StillInUse())
         : Optional.empty();
   }
@@ -88,8 +90,8 @@ public final class VolumeRules {
   }
 
   private static Optional<Rejection> checkCreation(SwarmView view, VolumeId id, VolumeSpec spec) {
-    if (view.cluster() != null && !view.allows(Feature.CLUSTER_VOLUMES)) {
-      return Optional.of(Feature.CLUSTER_VOLUMES.refusal());
+    if (view.cluster() != null && !view.supports(Feature.CLUSTER_VOLUMES)) {
+      return Optional.of(Feature.CLUSTER_VOLUMES.unsupportedRejection());
     }
     Volume sameName =
         view.shared().volumes().names().entrySet().stream()
@@ -99,7 +101,7 @@ public final class VolumeRules {
             .orElse(null);
     if (sameName != null) {
       return Optional.of(
-          SpecFault.unknown(
+          SpecFault.withoutCode(
               "name conflicts with an existing object"
                   + (sameName.stage() == Volume.Stage.DELETING
                       ? ": its driver has not deleted that volume yet"

@@ -1,17 +1,17 @@
 package io.skep.daemon.archive;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.skep.api.NativeRoutes;
+import io.skep.api.SkepApiRoutes;
 import io.skep.api.SwarmApi;
-import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.audit.StatsRoutes;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.ApiVersion;
+import io.skep.api.http.EngineUpstream;
 import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
-import io.skep.api.http.PassThrough;
 import io.skep.api.http.RequestTarget;
 import io.skep.api.http.Router;
 import io.skep.api.http.message.Duplex;
@@ -66,7 +66,7 @@ final class ArchiveApi {
   }
 
   /** Rejects all requests without a route, which a Skep daemon would proxy to Docker Engine. */
-  record NoEngine() implements PassThrough {
+  record NoEngine() implements EngineUpstream {
     @Override
     public Duplex open() throws IOException {
       throw new IOException(READ_ONLY);
@@ -100,12 +100,12 @@ final class ArchiveApi {
     FixedSwarm swarm =
         FixedSwarm.of(
             view, new LeaderCommands(), log, new NoKeys(), new IdSource(new SecureRandom()));
-    Audit audit = new Audit(new EventHistory(log), view, log::lastIndex);
+    AuditSource audit = new AuditSource(new EventHistory(log), view, log::lastIndex);
     Router.Builder all = Router.builder();
     SwarmApi.addTo(all, engine, swarm, Duration.ZERO);
     NetworkRoutes.add(all, engine, swarm);
     new VolumeRoutes(engine, swarm, Duration.ZERO).addTo(all, UnaryOperator.identity());
-    NativeRoutes.add(all, swarm, Duration.ZERO, readers);
+    SkepApiRoutes.add(all, swarm, Duration.ZERO, readers);
     new AuditRoutes(swarm, () -> Optional.of(audit), readers).addTo(all);
     new StatsRoutes(swarm, () -> Optional.of(audit)).addTo(all);
     Handler ping =

@@ -8,7 +8,7 @@ import io.skep.audit.archive.Archive;
 import io.skep.audit.archive.Piece;
 import io.skep.audit.history.ArchiveRecord;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.proof.ForgedException;
+import io.skep.audit.proof.VerificationException;
 import io.skep.backup.ArchivedLog;
 import io.skep.cli.client.ArchiveServer;
 import io.skep.cli.client.CommandFailed;
@@ -67,7 +67,7 @@ public final class ServedArchive implements ArchiveServer {
               new ArchiveApi.NoEngine(),
               RequestFilter.NONE);
       return new Served(socket, opened.lastIndex());
-    } catch (ForgedException e) {
+    } catch (VerificationException e) {
       throw new CommandFailed(String.valueOf(e.getMessage()));
     } catch (IOException
         | EventUnreadableException
@@ -85,7 +85,7 @@ public final class ServedArchive implements ArchiveServer {
       view.feed(List.of(ArchiveRecord.read(log, log.lastArchivedIndex()).placeholder()));
     }
     while (view.current().index() < log.lastIndex()) {
-      view.feed(history.after(view.current().index(), BATCH_SIZE));
+      view.feed(history.eventsAfter(view.current().index(), BATCH_SIZE));
     }
     return view;
   }

@@ -26,6 +26,6 @@ final class AddressChangeRoutes {
         (node, from) -> SessionServer.checkSession(actors, sessions, node, from);
     return new AddressChangeRoute(manager, context.state(), hostCheck, context.clock(), ids)
         .routes()
-        .and(new ManagerSearchRoute(context.state(), connections.hints()).routes());
+        .and(new ManagerSearchRoute(context.state(), connections.addressHints()).routes());
   }
 }

@@ -27,7 +27,7 @@ record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
     LogBroker logs =
         new LogBroker(
             context.state().nodeId(),
-            new ContainerLogs(context.engine(), context.calls()),
+            new ContainerLogs(context.engine(), context.engineCalls()),
             system.view(),
             node.actors(),
             sessions,
@@ -35,7 +35,7 @@ record AgentRequests(LogBroker logs, NetworkCheck networkCheck) {
             readers,
             LOG_START_TIMEOUT);
     // Lets the leader's control loops send requests to agents over these sessions.
-    leader.questions.complete(
+    leader.agentRequests.complete(
         new SessionQuestions(context.state().nodeId(), context.agent(), sessions, node.actors()));
     return new AgentRequests(
         logs,

@@ -20,18 +20,18 @@ final class DeferredAgents implements Agents {
   }
 
   @Override
-  public void lead(ActorRef<DispatcherMessage> dispatcher) {
-    enqueue(agents -> agents.lead(dispatcher));
+  public void onLeadership(ActorRef<DispatcherMessage> dispatcher) {
+    enqueue(agents -> agents.onLeadership(dispatcher));
   }
 
   @Override
-  public void broadcastWrongClocks(List<Frame.Clock> clocks) {
-    enqueue(agents -> agents.broadcastWrongClocks(clocks));
+  public void broadcastClockSkew(List<Frame.Clock> clocks) {
+    enqueue(agents -> agents.broadcastClockSkew(clocks));
   }
 
   @Override
-  public void follow() {
-    enqueue(Agents::follow);
+  public void onLeadershipLost() {
+    enqueue(Agents::onLeadershipLost);
   }
 
   private synchronized void enqueue(Consumer<Agents> message) {

@@ -33,7 +33,7 @@ public final class JournalOpener {
    * it must first have read the swarm's events from the database.
    */
   public static Optional<String> joinBlocker(ManagerSystem system, Config config) {
-    return JournalLocation.isInCassandra(config) ? system.notLoadedReason() : Optional.empty();
+    return JournalLocation.selectsCassandra(config) ? system.notLoadedReason() : Optional.empty();
   }
 
   /**
@@ -54,7 +54,7 @@ public final class JournalOpener {
             .withListen(
                 new GroupConfig.Listen(
                     new InetSocketAddress(state.bindHost(), state.raftPort()),
-                    state.raft(),
+                    state.raftAddress(),
                     new TransportSecurity(
                         credentials.keyManager(),
                         credentials.trustManager(
@@ -71,11 +71,11 @@ public final class JournalOpener {
                           }
                         })),
                 start)
-            .withKey(nodeKeys.journal());
+            .withKey(nodeKeys.journalKey());
     try {
       SwarmJournal raft = RaftJournalExtension.get(actors).start(config);
       // Raft runs with Cassandra too, because it elects the leader.
-      return JournalLocation.isInCassandra(actors.settings().config())
+      return JournalLocation.selectsCassandra(actors.settings().config())
           ? CassandraJournalExtension.get(actors).journal()
           : raft;
     } catch (IOException | RuntimeException e) {

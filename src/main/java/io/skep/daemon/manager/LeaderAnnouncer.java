@@ -60,7 +60,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     this.clocks = clocks;
     system.view().addListener(listener);
     gossip.whenStarted(this::announce);
-    this.subscription = system.managers().subscribe(this::announce);
+    this.subscription = system.raftGroup().subscribe(this::announce);
     this.timer =
         actors
             .scheduler()
@@ -69,29 +69,29 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   }
 
   @Override
-  public void lead(ActorRef<DispatcherMessage> dispatcher) {
-    gossip.lead();
+  public void onLeadership(ActorRef<DispatcherMessage> dispatcher) {
+    gossip.becomeSeed();
     sessions.tell(new SessionServer.Lead(dispatcher));
     connections.tell(new AgentLink.Lead(dispatcher));
     announce();
   }
 
   @Override
-  public void follow() {
+  public void onLeadershipLost() {
     sessions.tell(new SessionServer.Follow());
     connections.tell(new AgentLink.Follow());
     gossip.onLeaderLost();
-    clearClocks();
+    clearWrongClocks();
     announce();
   }
 
-  private synchronized void clearClocks() {
+  private synchronized void clearWrongClocks() {
     clocks.clear(); // The next leader sends its own list.
     connections.clocks(List.of());
   }
 
   @Override
-  public synchronized void broadcastWrongClocks(List<Frame.Clock> wrong) {
+  public synchronized void broadcastClockSkew(List<Frame.Clock> wrong) {
     sessions.tell(new SessionServer.Clocks(new Frame.Clocks(wrong)));
     connections.clocks(wrong);
   }
@@ -103,7 +103,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
       sessions.tell(new SessionServer.ManagersChanged(current));
       connections.updateManagers(current);
     }
-    String fingerprint = system.leads() ? PolicyFingerprint.of(system.view()) : "";
+    String fingerprint = system.isActiveLeader() ? PolicyFingerprint.of(system.view()) : "";
     if (!fingerprint.equals(policyFingerprint)) {
       policyFingerprint = fingerprint;
       connections.policy(fingerprint.isEmpty() ? null : fingerprint); // For certificate renewal.
@@ -112,12 +112,12 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
 
   private Frame.Managers currentManagers() {
     List<ManagerAddress> managers = SwarmJoinService.managers(system.view());
-    String self = system.managers().self();
+    String self = system.raftGroup().selfId();
     String leader =
         system
-            .managers()
+            .raftGroup()
             .leader()
-            .filter(id -> !id.equals(self) || system.leads())
+            .filter(id -> !id.equals(self) || system.isActiveLeader())
             .flatMap(
                 id ->
                     managers.stream()
@@ -129,13 +129,13 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     return new Frame.Managers(
         system.journal().leadership().term(),
         leader,
-        system.leads() ? gossip.address().orElse(null) : null,
+        system.isActiveLeader() ? gossip.address().orElse(null) : null,
         knownManagers.stream().map(ManagerAddress::address).toList(),
         knownManagers.stream()
             .collect(
                 Collectors.toMap(
                     ManagerAddress::address, ManagerAddress::node, (first, second) -> first)),
-        system.leads() ? system.view().current().defaults() : 0);
+        system.isActiveLeader() ? system.view().current().defaultsVersion() : 0);
   }
 
   @Override

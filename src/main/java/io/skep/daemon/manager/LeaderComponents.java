@@ -1,10 +1,10 @@
 package io.skep.daemon.manager;
 
 import io.skep.audit.eventtree.EventTree;
-import io.skep.audit.output.LastOutput;
+import io.skep.audit.output.FailedTaskOutput;
 import io.skep.audit.retention.HistoryArchiver;
 import io.skep.audit.retention.RetentionSettings;
-import io.skep.audit.trail.TrailConfig;
+import io.skep.audit.trail.AuditTrailConfig;
 import io.skep.command.RateLimitedRefusalLog;
 import io.skep.command.SwarmClock;
 import io.skep.daemon.peers.NodeContext;
@@ -40,29 +40,29 @@ import org.slf4j.LoggerFactory;
 final class LeaderComponents {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderComponents.class);
 
-  final CompletableFuture<AgentQuestions> questions = new CompletableFuture<>();
-  final CompletableFuture<LastOutput> output = new CompletableFuture<>();
+  final CompletableFuture<AgentQuestions> agentRequests = new CompletableFuture<>();
+  final CompletableFuture<FailedTaskOutput> failedTaskOutput = new CompletableFuture<>();
   final CompletableFuture<Agents> announcer = new CompletableFuture<>(); // tells agents who leads
-  final CompletableFuture<EventTree> tree = new CompletableFuture<>();
+  final CompletableFuture<EventTree> merkleTree = new CompletableFuture<>();
   final NodeClocks clocks = new NodeClocks();
   final TransferProgress progress = new TransferProgress();
   final RateLimitedRefusalLog refusals = new RateLimitedRefusalLog(this::recordRefusal);
 
   private final Settings settings;
   private final Path dataDir;
-  private final Duties.DaemonContext daemonDependencies;
+  private final Duties.DaemonContext daemonContext;
   private final Agents agents;
   private final IdSource ids;
   private final Supplier<ManagerSystem> system;
 
   LeaderComponents(
       NodeContext context,
-      Duties.DaemonContext daemonDependencies,
+      Duties.DaemonContext daemonContext,
       IdSource ids,
       Supplier<ManagerSystem> system) {
     this.settings = context.settings();
-    this.dataDir = Directories.parent(context.directory());
-    this.daemonDependencies = daemonDependencies;
+    this.dataDir = Directories.parent(context.swarmDirectory());
+    this.daemonContext = daemonContext;
     this.agents =
         new DeferredAgents(announcer.thenCombine(context.registered(), (ready, _) -> ready));
     this.ids = ids;
@@ -84,33 +84,33 @@ final class LeaderComponents {
             refusals,
             RetentionSettings.of(settings.all().getConfig("skep")),
             new HistoryArchiver.LocalContext(
-                tree, dataDir, TrailConfig.of(settings.all()).isPresent()),
-            TrailConfig.of(settings.all()),
+                merkleTree, dataDir, AuditTrailConfig.of(settings.all()).isPresent()),
+            AuditTrailConfig.of(settings.all()),
             settings.discovery(),
-            output,
+            failedTaskOutput,
             agentQuestions(),
             view -> new PacketSizeWatch(view, agentQuestions()),
             progress);
     return new TermActors.Dependencies(
-        settings.leader(),
+        settings.leaderSettings(),
         journal,
         clock,
         ids,
         secretBox,
-        term -> Duties.all(term, manager, daemonDependencies));
+        term -> Duties.all(term, manager, daemonContext));
   }
 
   /** Returns a client for requests to agents. They wait until agents can connect. */
   AgentQuestions agentQuestions() {
     return (node, question, timeout) ->
-        questions.thenCompose(it -> it.ask(node, question, timeout));
+        agentRequests.thenCompose(it -> it.ask(node, question, timeout));
   }
 
   private void recordRefusal(CommandRefused refused, Meta meta) {
     system
         .get()
         .commands()
-        .refusal(ids.next(), refused, meta)
+        .recordRefusal(ids.next(), refused, meta)
         .thenAccept(
             commandResult -> {
               if (!(commandResult instanceof CommandResult.Done)) {

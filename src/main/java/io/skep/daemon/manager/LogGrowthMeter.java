@@ -31,7 +31,7 @@ final class LogGrowthMeter {
 
   LogGrowthMeter(SwarmJournal journal, NodeContext context) {
     this.journal = journal;
-    this.directory = context.directory();
+    this.directory = context.swarmDirectory();
     this.retention = RetentionSettings.of(context.settings().all().getConfig("skep"));
     this.clock = context.clock();
     this.cached = new DiskForecast(LogGrowth.NONE, OptionalLong.empty(), 0, retention);
@@ -43,7 +43,7 @@ final class LogGrowthMeter {
       cached =
           new DiskForecast(
               LogGrowth.of(journal.log(), clock.instant()),
-              journal.bytes(),
+              journal.storedBytes(),
               directory.toFile().getUsableSpace(),
               retention);
     } catch (JournalUnavailableException | EventUnreadableException | StoreFailedException e) {

@@ -19,7 +19,7 @@ final class ManagerFiles {
 
   static SwarmSecretBox openSecretBox(NodeContext context) {
     try {
-      return context.keys().secretBox();
+      return context.keys().payloadCipher();
     } catch (IOException e) {
       throw new StartupException("the keys of secrets and configs cannot be read: " + e, e);
     }
@@ -27,7 +27,7 @@ final class ManagerFiles {
 
   static ViewCheckpoints openCheckpoints(
       NodeContext context, SwarmJournal journal, SwarmSecretBox secretBox) {
-    Path directory = JournalLocation.journalDir(context.directory()).resolve("views");
+    Path directory = JournalLocation.journalDir(context.swarmDirectory()).resolve("views");
     try {
       return ViewCheckpoints.open(
           directory,
@@ -41,7 +41,7 @@ final class ManagerFiles {
   }
 
   static EventTree openEventTree(NodeContext context, SwarmJournal journal) {
-    Path directory = context.directory().resolve("tree");
+    Path directory = context.swarmDirectory().resolve("tree");
     try {
       return EventTree.open(
           journal.log(), directory, context.keys().signer("skep/" + context.state().clusterId()));

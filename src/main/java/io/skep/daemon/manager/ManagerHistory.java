@@ -3,7 +3,7 @@ package io.skep.daemon.manager;
 import io.skep.api.control.OutputExchange;
 import io.skep.audit.eventtree.EventTree;
 import io.skep.audit.history.EventHistory;
-import io.skep.audit.output.LastOutput;
+import io.skep.audit.output.FailedTaskOutput;
 import io.skep.audit.output.OutputFiles;
 import io.skep.audit.output.OutputSettings;
 import io.skep.backup.LiveBackup;
@@ -16,16 +16,16 @@ import io.skep.journal.SwarmJournal;
  * history, its Merkle tree, backups, and a meter of the event log's growth.
  */
 record ManagerHistory(
-    LastOutput output,
+    FailedTaskOutput output,
     EventHistory events,
     EventTree tree,
     LiveBackup backups,
     LogGrowthMeter growth) {
   static ManagerHistory open(NodeContext context, ManagerSystem system, LeaderComponents leader) {
     SwarmJournal journal = system.journal();
-    LastOutput output =
-        new LastOutput(
-            new LastOutput.Context(
+    FailedTaskOutput output =
+        new FailedTaskOutput(
+            new FailedTaskOutput.Context(
                 context.state().nodeId(),
                 system.view(),
                 leader.agentQuestions(),
@@ -33,16 +33,16 @@ record ManagerHistory(
                 OutputSettings.of(context.settings().all().getConfig("skep")),
                 context.clock()),
             // The vault key encrypts secret values.
-            new OutputFiles(context.directory(), context.keys().vault()));
-    leader.output.complete(output);
+            new OutputFiles(context.swarmDirectory(), context.keys().vaultCipher()));
+    leader.failedTaskOutput.complete(output);
     EventTree tree = ManagerFiles.openEventTree(context, journal);
-    leader.tree.complete(tree);
+    leader.merkleTree.complete(tree);
     return new ManagerHistory(
         output,
         new EventHistory(journal.log()),
         tree,
         new LiveBackup(
-            new StoredSwarm(context.directory(), context.state(), context.keys()),
+            new StoredSwarm(context.swarmDirectory(), context.state(), context.keys()),
             context.settings().all(),
             system.view(),
             journal,

@@ -1,20 +1,20 @@
 package io.skep.daemon.manager;
 
 import io.skep.access.Access;
+import io.skep.api.control.AuditRecordsRoute;
 import io.skep.api.control.ContainerAttachmentRoute;
 import io.skep.api.control.ManagerPromotion;
 import io.skep.api.control.NeededImagesRoute;
 import io.skep.api.control.NetworkCheckRoute;
 import io.skep.api.control.OutputExchange;
-import io.skep.api.control.RecordsRoute;
 import io.skep.api.control.SessionRoutes;
+import io.skep.api.control.StateDigestRoutes;
 import io.skep.api.control.SwarmJoinService;
-import io.skep.api.control.ViewDigests;
 import io.skep.api.forwarding.AbandonedRequests;
 import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.api.forwarding.LeaderRoute;
-import io.skep.audit.output.LastOutput;
-import io.skep.ca.ExternalAuthorities;
+import io.skep.audit.output.FailedTaskOutput;
+import io.skep.ca.ExternalCaClients;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.daemon.peers.NodeContext;
@@ -35,14 +35,14 @@ record ManagerRoutes(
     NodeSystem node,
     ManagerSystem system,
     IdSource ids,
-    ExecutorService readers) {
+    ExecutorService diskExecutor) {
   ControlRoutes build(
       ManagerConnections connections,
       LeaderRoute leaderRoute,
       ActorRef<SessionServer.Message> sessions,
       EngineTunnels tunnels,
-      AgentRequests requests,
-      LastOutput output) {
+      AgentRequests agentRequests,
+      FailedTaskOutput failedTaskOutput) {
     SwarmJournal journal = system.journal();
     SwarmJoinService joinService =
         new SwarmJoinService(
@@ -50,8 +50,8 @@ record ManagerRoutes(
             leaderRoute::leader,
             () -> leaderRoute.staleReason().isEmpty() && system.hasCurrentManagerList(),
             new CertificateIssuer(
-                context.keys().vault(),
-                ExternalAuthorities.of(context.credentials()),
+                context.keys().vaultCipher(),
+                ExternalCaClients.of(context.credentials()),
                 context.clock()),
             context.clock(),
             ids);
@@ -59,17 +59,18 @@ record ManagerRoutes(
         request ->
             system
                 .view()
-                .whenReached(system.length())
+                .whenReached(system.lastIndex())
                 .thenComposeAsync(
-                    _ -> joinService.renewOwn(context.state().nodeId(), request), readers));
+                    _ -> joinService.renewOwnCertificate(context.state().nodeId(), request),
+                    diskExecutor));
     AbandonedRequests abandoned = new AbandonedRequests();
     return JoinRoutes.of(joinService, context.client())
-        .and(SessionRoutes.of(node.actors(), sessions, requests.logs()))
+        .and(SessionRoutes.of(node.actors(), sessions, agentRequests.logs()))
         .and(tunnels.routes())
-        .and(context.relay().routes())
-        .and(OutputExchange.routes(output.store(), readers))
-        .and(new NetworkCheckRoute(system, requests.networkCheck()).routes())
-        .and(new ViewDigests(system.view(), journal.log(), readers).routes())
+        .and(context.transferRelay().routes())
+        .and(OutputExchange.routes(failedTaskOutput.store(), diskExecutor))
+        .and(new NetworkCheckRoute(system, agentRequests.networkCheck()).routes())
+        .and(new StateDigestRoutes(system.view(), journal.log(), diskExecutor).routes())
         .and(
             new ManagerPromotion(
                     system,
@@ -80,8 +81,8 @@ record ManagerRoutes(
                 .routes())
         .and(AddressChangeRoutes.routes(context, system, connections, node.actors(), sessions, ids))
         .and(new ContainerAttachmentRoute(system, context.clock(), ids).routes())
-        .and(new RecordsRoute(system, context.clock()).routes())
-        .and(new NeededImagesRoute(system.view(), journal, readers).routes())
+        .and(new AuditRecordsRoute(system, context.clock()).routes())
+        .and(new NeededImagesRoute(system.view(), journal, diskExecutor).routes())
         .and(abandoned.routes())
         .with(
             "*",

@@ -120,11 +120,11 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
    * Nodes would forget and reject any manager that is missing from a stale list.
    */
   boolean hasCurrentManagerList() {
-    return leads() || unappliedEvents() <= MAX_UNAPPLIED_EVENTS;
+    return isActiveLeader() || unappliedEvents() <= MAX_UNAPPLIED_EVENTS;
   }
 
   private long unappliedEvents() {
-    return length() - Math.max(view.current().index(), journal.log().lastArchivedIndex());
+    return lastIndex() - Math.max(view.current().index(), journal.log().lastArchivedIndex());
   }
 
   /** The terms that have begun since this manager started. */
@@ -184,15 +184,15 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   @Override
-  public boolean leads() {
-    return commands.hasLeader();
+  public boolean isActiveLeader() {
+    return commands.acceptsCommands();
   }
 
   /** Whether this manager is the leader, or knows the leader and has applied its whole log. */
   public boolean isCaughtUp() {
-    boolean follows = managers.leader().filter(id -> !id.equals(managers.self())).isPresent();
-    return leads()
-        || (follows && hasSwarmObject() && view.current().index() >= journal.log().lastIndex());
+    boolean follows = managers.leader().filter(id -> !id.equals(managers.selfId())).isPresent();
+    return isActiveLeader()
+        || (follows && hasLoadedSwarm() && view.current().index() >= journal.log().lastIndex());
   }
 
   CompletionStage<Void> whenFirstLeading() {
@@ -204,7 +204,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     CompletableFuture<Void> leading = whenFirstLeading().toCompletableFuture();
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!leading.isDone()) {
-      Optional<JournalUnavailableException> cause = journal.unavailable();
+      Optional<JournalUnavailableException> cause = journal.whyUnavailable();
       if (System.nanoTime() > deadline
           || cause.filter(JournalUnavailableException::isPermanent).isPresent()) {
         throw new StartupException(
@@ -224,12 +224,12 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   /** Whether the view includes the swarm object, without which most requests cannot be answered. */
-  public boolean hasSwarmObject() {
+  public boolean hasLoadedSwarm() {
     return view.current().cluster() != null;
   }
 
   public Optional<String> notLoadedReason() {
-    return hasSwarmObject()
+    return hasLoadedSwarm()
         ? Optional.empty()
         : Optional.of(
             LocalNodeStatus.LOG_UNREAD_ERROR
@@ -244,7 +244,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   /** Returns the error if a full disk has stopped the Raft member, which then knows no members. */
   private Optional<String> diskFullError() {
     return journal
-        .unavailable()
+        .whyUnavailable()
         .filter(
             cause ->
                 cause.reason() == JournalUnavailableException.Reason.DISK_FULL
@@ -254,16 +254,16 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
 
   @Override
   public boolean canWrite() {
-    return journal.unavailable().isEmpty();
+    return journal.whyUnavailable().isEmpty();
   }
 
   @Override
-  public long length() {
+  public long lastIndex() {
     return journal.log().lastIndex();
   }
 
   @Override
-  public CompletionStage<OptionalLong> lengthIfLeading() {
+  public CompletionStage<OptionalLong> lastIndexIfLeader() {
     return journal.lastIndexIfLeader();
   }
 
@@ -286,7 +286,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   @Override
-  public Managers managers() {
+  public Managers raftGroup() {
     return managers;
   }
 

@@ -36,8 +36,8 @@ final class NodeDisconnector {
 
   /** Rejects the certificates of nodes that are already removed, and drops them from the gossip. */
   void banRemovedNodes(RemovedNodes removed) {
-    credentials.block(removed.all());
-    removed.all().forEach(gossip::forget);
+    credentials.blockNodes(removed.all());
+    removed.all().forEach(gossip::removeDepartedNode);
   }
 
   /** Must get every event after the state that was passed to {@link #banRemovedNodes}. */
@@ -46,19 +46,19 @@ final class NodeDisconnector {
       switch (event.recorded().event()) {
         case NodeEvent.NodeRemoved removed -> {
           NodeId node = new NodeId(event.id());
-          credentials.block(Set.of(node));
-          gossip.forget(node);
+          credentials.blockNodes(Set.of(node));
+          gossip.removeDepartedNode(node);
           disconnect(node);
         }
         case NodeEvent.ManagerStatusChanged changed when changed.managerStatus() == null ->
             disconnect(new NodeId(event.id()));
-        default -> event.archivedState().ifPresent(state -> jumpTo(state.view()));
+        default -> event.archivedState().ifPresent(state -> onSnapshot(state.view()));
       }
     }
   }
 
   /** Handles a snapshot that replaces archived events, which may have affected any node. */
-  private void jumpTo(SwarmView view) {
+  private void onSnapshot(SwarmView view) {
     banRemovedNodes(view.removedNodes());
     view.removedNodes().all().forEach(this::disconnect);
     view.nodes().keySet().forEach(this::disconnect);

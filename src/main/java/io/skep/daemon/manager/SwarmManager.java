@@ -1,6 +1,6 @@
 package io.skep.daemon.manager;
 
-import io.skep.api.control.ViewDigests;
+import io.skep.api.control.StateDigestRoutes;
 import io.skep.api.forwarding.ForwardedRequest;
 import io.skep.api.forwarding.LeaderRoute;
 import io.skep.api.forwarding.ReadIndexWait;
@@ -12,7 +12,7 @@ import io.skep.audit.history.EventHistory;
 import io.skep.audit.replay.ReplayCheck;
 import io.skep.audit.webhook.Webhooks;
 import io.skep.backup.LiveBackup;
-import io.skep.ca.ExternalAuthorities;
+import io.skep.ca.ExternalCaClients;
 import io.skep.command.SwarmClock;
 import io.skep.daemon.peers.EngineTunnels;
 import io.skep.daemon.peers.ManagerConnections;
@@ -70,7 +70,7 @@ public final class SwarmManager implements AutoCloseable {
   private final LeaderAnnouncer leaderAnnouncer;
   private final Autolock autolock;
   private final EngineTunnels tunnels;
-  private final ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService readExecutor = Executors.newVirtualThreadPerTaskExecutor();
   private final ViewCheckpoints checkpoints;
   private final ReplayCheck replayCheck;
   private final ManagerSystem system;
@@ -98,7 +98,7 @@ public final class SwarmManager implements AutoCloseable {
       Duties.DaemonContext daemonDependencies,
       GroupConfig.Start start) {
     this.secretBox = ManagerFiles.openSecretBox(context);
-    this.clock = ClockFile.open(context.directory(), context.clock());
+    this.clock = ClockFile.open(context.swarmDirectory(), context.clock());
     this.leader = new LeaderComponents(context, daemonDependencies, ids, this::system);
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::isManager);
@@ -106,7 +106,7 @@ public final class SwarmManager implements AutoCloseable {
         JournalOpener.open(
             node.actors(),
             context.state(),
-            context.directory(),
+            context.swarmDirectory(),
             context.keys(),
             context.credentials(),
             nodeAuthorizer,
@@ -121,7 +121,7 @@ public final class SwarmManager implements AutoCloseable {
             events -> onEvents(events, journal.log().lastIndex()),
             view ->
                 leader.termDependencies(
-                    journal, clock, secretBox, () -> gossip.missing(view.current())));
+                    journal, clock, secretBox, () -> gossip.unreachableNodes(view.current())));
     nodeDisconnector.banRemovedNodes(system.view().current().removedNodes());
     ActorRef<SessionServer.Message> sessions =
         node.actors()
@@ -138,7 +138,7 @@ public final class SwarmManager implements AutoCloseable {
     this.tunnels = new EngineTunnels(context, node.actors(), sessions);
     this.autolock = new Autolock(context.keys(), system.view());
     AgentRequests requests =
-        AgentRequests.open(context, node, system, sessions, leader, ids, readers);
+        AgentRequests.open(context, node, system, sessions, leader, ids, readExecutor);
     this.history = ManagerHistory.open(context, system, leader);
     this.webhooks =
         new Webhooks.Context(
@@ -161,9 +161,9 @@ public final class SwarmManager implements AutoCloseable {
         new ReplayCheck(
             journal.log(),
             checkpoints,
-            index -> ViewDigests.ofLeader(context.client(), leaderRoute::leader, index));
+            index -> StateDigestRoutes.ofLeader(context.client(), leaderRoute::leader, index));
     checkpoints.setListener(replayCheck);
-    nodeAuthorizer.setView(system.view(), system::leads);
+    nodeAuthorizer.setView(system.view(), system::isActiveLeader);
     this.active =
         new ActiveSwarm(
             system.view(),
@@ -172,7 +172,7 @@ public final class SwarmManager implements AutoCloseable {
             requests.networkCheck(),
             SwarmHistory.of(history.events()),
             secretBox,
-            ExternalAuthorities.of(context.credentials()),
+            ExternalCaClients.of(context.credentials()),
             leader.refusals,
             leaderRoute,
             ids,
@@ -183,7 +183,7 @@ public final class SwarmManager implements AutoCloseable {
             daemonDependencies.logins(),
             leader.progress);
     this.routes =
-        new ManagerRoutes(context, node, system, ids, readers)
+        new ManagerRoutes(context, node, system, ids, readExecutor)
             .build(connections, leaderRoute, sessions, tunnels, requests, history.output());
     this.server = ControlPortOpener.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.setServer(server);
@@ -212,7 +212,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** The last forecast of the log's growth on disk; does not block. */
-  public DiskForecast diskOutlook() {
+  public DiskForecast diskForecast() {
     return history.growth().latest();
   }
 
@@ -222,7 +222,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** Saves the webhooks' delivery positions and transfers leadership. Called early in shutdown. */
-  public void handOver() {
+  public void handOverLeadership() {
     Webhooks.flushCursors(webhooks, CATCH_UP_TIMEOUT);
     system.handOver();
   }
@@ -256,7 +256,7 @@ public final class SwarmManager implements AutoCloseable {
 
   /** Completes when this manager has been removed from the Raft group. */
   public CompletionStage<Void> whenRemoved() {
-    return system.managers().removed();
+    return system.raftGroup().removed();
   }
 
   public EngineTunnels tunnels() {
@@ -272,7 +272,7 @@ public final class SwarmManager implements AutoCloseable {
     return system;
   }
 
-  public ActiveSwarm active() {
+  public ActiveSwarm activeSwarm() {
     return active;
   }
 
@@ -285,7 +285,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   /** The Merkle tree over the log. */
-  public EventTree tree() {
+  public EventTree merkleTree() {
     return history.tree();
   }
 
@@ -302,7 +302,7 @@ public final class SwarmManager implements AutoCloseable {
     checkpoints.close();
     leaderRoute.close();
     secretBox.close();
-    readers.shutdownNow();
+    readExecutor.shutdownNow();
     try {
       stopped.join();
     } catch (CompletionException e) {

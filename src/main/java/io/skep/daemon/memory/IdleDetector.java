@@ -21,15 +21,15 @@ final class IdleDetector {
   private boolean worked;
 
   /** Samples the uptime and total CPU time. Returns true once for each idle period after work. */
-  boolean sample(Duration now, Duration cpu) {
+  boolean sample(Duration uptime, Duration cpu) {
     double share =
-        (double) cpu.minus(sampledCpu).toNanos() / Math.max(1, now.minus(sampledAt).toNanos());
-    sampledAt = now;
+        (double) cpu.minus(sampledCpu).toNanos() / Math.max(1, uptime.minus(sampledAt).toNanos());
+    sampledAt = uptime;
     sampledCpu = cpu;
     if (share > BUSY_CPU_SHARE) {
       recordWork();
     }
-    if (!worked || share > IDLE_CPU_SHARE || now.compareTo(earliestIdle) < 0) {
+    if (!worked || share > IDLE_CPU_SHARE || uptime.compareTo(earliestIdle) < 0) {
       return false;
     }
     worked = false;

@@ -69,8 +69,9 @@ public final class MemoryRelease implements AutoCloseable {
    */
   private static boolean isHostOverloaded() {
     try {
-      String runnable = Files.readString(Path.of("/proc/loadavg")).split("[ /]", -1)[3];
-      return Integer.parseInt(runnable) > MAX_LOAD * Runtime.getRuntime().availableProcessors();
+      String runnableThreads = Files.readString(Path.of("/proc/loadavg")).split("[ /]", -1)[3];
+      return Integer.parseInt(runnableThreads)
+          > MAX_LOAD * Runtime.getRuntime().availableProcessors();
     } catch (IOException notLinux) {
       return false;
     }

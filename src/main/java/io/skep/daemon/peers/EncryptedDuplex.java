@@ -20,29 +20,29 @@ final class EncryptedDuplex implements Duplex {
 
   private final Socket socket;
   private final EncryptedStreams streams;
-  private final boolean isOwner;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final boolean closesFirst;
+  private final CountDownLatch closeSignal = new CountDownLatch(1);
 
   /**
    * Blocks until the other end has started its stream.
    *
-   * @param isOwner whether this end closes the socket immediately in {@link #close}; the other end
-   *     first waits until its output has been read. Must differ between the two ends.
+   * @param closesFirst whether this end closes the socket immediately in {@link #close}; the other
+   *     end first waits until its output has been read. Must differ between the two ends.
    */
-  EncryptedDuplex(KeyedSocket keyed, boolean isOwner) throws IOException {
+  EncryptedDuplex(KeyedSocket keyed, boolean closesFirst) throws IOException {
     this.socket = keyed.socket();
-    this.isOwner = isOwner;
+    this.closesFirst = closesFirst;
     socket.setSoTimeout((int) READ_TIMEOUT.toMillis());
-    this.streams = new EncryptedStreams(socket, keyed.key(), isOwner);
+    this.streams = new EncryptedStreams(socket, keyed.key(), closesFirst);
   }
 
   /** Sends keep-alives until {@link #close} is called, and then closes the socket. Blocks. */
   void keepAliveUntilClosed() {
     try (socket) {
-      while (!closed.await(KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
+      while (!closeSignal.await(KEEP_ALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)) {
         streams.keepAlive();
       }
-      if (!isOwner) {
+      if (!closesFirst) {
         streams.finish();
       }
     } catch (IOException e) {
@@ -79,8 +79,8 @@ final class EncryptedDuplex implements Duplex {
 
   @Override
   public void close() {
-    closed.countDown();
-    if (isOwner) {
+    closeSignal.countDown();
+    if (closesFirst) {
       try {
         socket.close();
       } catch (IOException e) {

@@ -1,8 +1,8 @@
 package io.skep.daemon.peers;
 
 import io.skep.access.Access;
-import io.skep.api.gate.Gate;
 import io.skep.api.gate.InternalRequest;
+import io.skep.api.gate.ManagerGate;
 import io.skep.api.http.ApiException;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
@@ -73,9 +73,9 @@ public final class EngineTunnels {
   }
 
   /** Connects to a node's engine; throws a 503 error if the node does not call back. */
-  public Duplex open(Gate gate, NodeId node) {
+  public Duplex open(ManagerGate gate, NodeId node) {
     Wanted tunnelRequest =
-        new Wanted(node, gate.manager().ids().next(), context.state().advertised());
+        new Wanted(node, gate.activeSwarm().ids().next(), context.state().controlAddress());
     CompletableFuture<Duplex> connection = new CompletableFuture<>();
     pending.put(tunnelRequest, connection);
     try {
@@ -96,10 +96,10 @@ public final class EngineTunnels {
 
   /** On the leader: passes a tunnel request on to its node. */
   public CompletionStage<ApiResponse> notifyNode(ApiRequest request) {
-    Wanted tunnelRequest = InternalRequest.read(request, Wanted.class);
+    Wanted tunnelRequest = InternalRequest.parseBody(request, Wanted.class);
     Frame.Tunnel frame = new Frame.Tunnel(tunnelRequest.id(), tunnelRequest.manager());
     if (tunnelRequest.node().equals(context.state().nodeId())) {
-      callBack(context, frame);
+      connectToManager(context, frame);
       return CompletableFuture.completedFuture(ApiResponse.empty(204));
     }
     return AskPattern.ask(
@@ -116,16 +116,16 @@ public final class EngineTunnels {
   }
 
   /** On the node: connects to the manager and serves the engine to it. Does not block. */
-  public static void callBack(NodeContext node, Frame.Tunnel tunnelRequest) {
+  public static void connectToManager(NodeContext node, Frame.Tunnel tunnelRequest) {
     Thread.ofVirtual()
         .name("tunnel")
         .start(
             () -> {
-              KeyedSocket keyed;
+              KeyedSocket socketAndKey;
               try {
-                keyed =
+                socketAndKey =
                     node.client()
-                        .takeOver(
+                        .openRawSocket(
                             ControlClient.address(tunnelRequest.manager()),
                             PATH + tunnelRequest.id());
               } catch (IOException | ControlException e) {
@@ -136,13 +136,13 @@ public final class EngineTunnels {
                 callBackByWebSocket(node, tunnelRequest);
                 return;
               }
-              serve(node, keyed);
+              serve(node, socketAndKey);
             });
   }
 
-  private static void serve(NodeContext node, KeyedSocket keyed) {
-    try (Socket _ = keyed.socket()) {
-      EncryptedDuplex tunnel = new EncryptedDuplex(keyed, false);
+  private static void serve(NodeContext node, KeyedSocket socketAndKey) {
+    try (Socket _ = socketAndKey.socket()) {
+      EncryptedDuplex tunnel = new EncryptedDuplex(socketAndKey, false);
       Thread.ofVirtual()
           .name("tunnel")
           .start(
@@ -183,10 +183,10 @@ public final class EngineTunnels {
   private CompletionStage<HttpResponse> accept(ControlRequest request) {
     CompletableFuture<Duplex> connection = takePending(request);
     return CompletableFuture.completedFuture(
-        request.handOver(
-            keyed -> {
+        request.switchToRawSocket(
+            socketAndKey -> {
               try {
-                EncryptedDuplex tunnel = new EncryptedDuplex(keyed, true);
+                EncryptedDuplex tunnel = new EncryptedDuplex(socketAndKey, true);
                 if (!connection.complete(tunnel)) {
                   tunnel.close();
                 }
@@ -201,7 +201,9 @@ public final class EngineTunnels {
     CompletableFuture<Duplex> connection =
         pending.remove(
             new Wanted(
-                request.identity().node(), request.parameter("id"), context.state().advertised()));
+                request.identity().node(),
+                request.parameter("id"),
+                context.state().controlAddress()));
     if (connection == null) {
       throw new ControlException(404, "no such tunnel was asked of this node");
     }

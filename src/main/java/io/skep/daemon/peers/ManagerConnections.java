@@ -87,7 +87,7 @@ public final class ManagerConnections {
     this.gossip = gossip;
     this.discovery = new ManagerDiscovery(context.settings().discovery());
     this.saveManagers = saveManagers;
-    this.defaults = new StoredDefaults(context.directory());
+    this.defaults = new StoredDefaults(context.swarmDirectory());
     this.managers = context.state().managers();
     SecureRandom random = new SecureRandom();
     this.renewal =
@@ -105,7 +105,7 @@ public final class ManagerConnections {
         actors.systemActorOf(
             AgentLink.create(
                 context.agent(),
-                context.state().advertised(),
+                context.state().controlAddress(),
                 new ControlManagerCalls(
                     context.client(), SystemMaterializer.get(actors).materializer()),
                 logs,
@@ -140,7 +140,7 @@ public final class ManagerConnections {
     }
     all.addAll(managers);
     if (context.state().isManager()) {
-      all.add(context.state().advertised());
+      all.add(context.state().controlAddress());
     }
     return all.stream().map(ControlClient::address).toList();
   }
@@ -172,13 +172,13 @@ public final class ManagerConnections {
   }
 
   /** The addresses at which managers may be, besides the known ones. */
-  public ManagerHints hints() {
+  public ManagerHints addressHints() {
     return hints;
   }
 
   /** Adds operator-supplied addresses, which are tried when the known managers fail. */
   public void tryManagers(List<String> addresses) {
-    hints.setGiven(addresses);
+    hints.setFromOperator(addresses);
     link.tell(new AgentLink.Discovered(hints.all()));
   }
 
@@ -187,13 +187,13 @@ public final class ManagerConnections {
   }
 
   /** The managers' addresses as last received from a manager. */
-  public Frame.Managers lastReceived() {
+  public Frame.Managers knownManagers() {
     return lastReceived;
   }
 
   /** The storage format version of the release whose default behavior the swarm uses. */
-  public int defaults() {
-    return defaults.get();
+  public int defaultsVersion() {
+    return defaults.format();
   }
 
   /** Sets the clocks that the leader reports as wrong. */
@@ -256,7 +256,7 @@ public final class ManagerConnections {
     private boolean sessionAccepted;
 
     @Override
-    public void managers(Frame.Managers received) {
+    public void onManagers(Frame.Managers received) {
       sessionAccepted = true;
       lastReceived = received;
       if (received.defaults() != 0) {
@@ -264,11 +264,11 @@ public final class ManagerConnections {
       } else if (!context.state().isManager()
           && received.leader() != null
           && received.ids().isEmpty()) {
-        defaults.setToThirdRelease(); // Only newer leaders send manager IDs.
+        defaults.setToVersion030(); // Only newer leaders send manager IDs.
       }
       failure = "";
       if (received.gossip() != null) {
-        gossip.follow(received.gossip());
+        gossip.joinLeader(received.gossip());
       }
       if (!received.managers().isEmpty() && !received.managers().equals(managers)) {
         managers = received.managers();
@@ -277,7 +277,7 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void role(String role) {
+    public void onRole(String role) {
       removed = Frame.Role.REMOVED.equals(role);
       if (removed) {
         LOG.error("{}", REMOVED_MESSAGE);
@@ -287,12 +287,12 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void cell(Frame.Cell cell) { // a cell is a gossip group without the managers
+    public void onGossipGroup(Frame.Cell cell) { // a cell is a gossip group without the managers
       gossip.join(cell, update -> link.tell(new AgentLink.Report(update)));
     }
 
     @Override
-    public void policy(@Nullable String fingerprint) {
+    public void onCertificatePolicy(@Nullable String fingerprint) {
       renewal.tell(
           fingerprint == null
               ? new CertificateRenewer.FetchPolicy()
@@ -300,12 +300,12 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void clocks(List<Frame.Clock> wrongClocks) {
+    public void onSkewedClocks(List<Frame.Clock> wrongClocks) {
       clocks = wrongClocks;
     }
 
     @Override
-    public void pace(Frame.Pace pace) { // a factor on intervals; grows with the swarm's size
+    public void onPace(Frame.Pace pace) { // a factor on intervals; grows with the swarm's size
 
       renewal.tell(
           new CertificateRenewer.SetPollInterval(
@@ -313,7 +313,7 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void notReached(String reason) {
+    public void onUnreachable(String reason) {
       discovery.search(
           found -> {
             hints.setDiscovered(found);
@@ -329,17 +329,17 @@ public final class ManagerConnections {
     }
 
     @Override
-    public void tunnel(Frame.Tunnel request) {
-      EngineTunnels.callBack(context, request);
+    public void onTunnelRequest(Frame.Tunnel request) {
+      EngineTunnels.connectToManager(context, request);
     }
 
     @Override
-    public void disconnected() {
+    public void onDisconnected() {
       gossip.onLeaderLost();
       renewal.tell(new CertificateRenewer.PolicyAnnounced(null));
       clocks = List.of();
       if (!sessionAccepted) {
-        notReached(ManagerCalls.HUNG_UP);
+        onUnreachable(ManagerCalls.HUNG_UP);
       }
       sessionAccepted = false;
     }

@@ -19,23 +19,23 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The dependencies that both workers and managers need while they are in a swarm.
  *
  * @param state this node's membership: its ID, role and addresses
- * @param calls runs calls to the Docker Engine with timeouts and limited concurrency
+ * @param engineCalls runs calls to the Docker Engine with timeouts and limited concurrency
  * @param registered completes when the swarm has stored this node, so that its agent can connect
  * @param client sends requests to managers
- * @param relay on a manager, relays image and volume transfers between nodes
+ * @param transferRelay on a manager, relays image and volume transfers between nodes
  * @param api executes requests that other managers forward
  */
 public record NodeContext(
     SwarmState state,
-    Path directory,
+    Path swarmDirectory,
     NodeKeys keys,
     Credentials credentials,
     Settings settings,
     Engine engine,
-    EngineCalls calls,
+    EngineCalls engineCalls,
     InstantSource clock,
     ActorRef<AgentMessage> agent,
     CompletionStage<Void> registered,
     ControlClient client,
-    Relay relay,
+    Relay transferRelay,
     ForwardedApi api) {}

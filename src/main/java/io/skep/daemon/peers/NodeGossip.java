@@ -39,7 +39,7 @@ public final class NodeGossip implements AutoCloseable {
 
   private static final Duration REGISTRATION_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
-  private static final int MAX_REPORTED_MISSING = 4 * GossipCells.MAX_CELL_SIZE;
+  private static final int MAX_REPORTED_MISSING = 4 * GossipCells.MAX_CELL_WORKERS;
 
   private @Nullable Gossip gossip;
 
@@ -127,7 +127,7 @@ public final class NodeGossip implements AutoCloseable {
       startAfter(retryDelay, retryDelay, starter);
       return;
     }
-    if (!adopt(started)) {
+    if (!installUnlessClosed(started)) {
       started.close();
     }
     listening.complete(null);
@@ -138,7 +138,7 @@ public final class NodeGossip implements AutoCloseable {
     var _ = listening.thenRun(action);
   }
 
-  private synchronized boolean adopt(Gossip started) {
+  private synchronized boolean installUnlessClosed(Gossip started) {
     if (closed) {
       return false;
     }
@@ -151,12 +151,12 @@ public final class NodeGossip implements AutoCloseable {
   }
 
   /** Makes this node, as the leader, the seed through which the other nodes join the gossip. */
-  public void lead() {
+  public void becomeSeed() {
     changeSeed(0, Gossip::becomeSeed);
   }
 
-  void follow(String leader) {
-    GossipAddress address = GossipAddress.parse(leader);
+  void joinLeader(String leaderAddress) {
+    GossipAddress address = GossipAddress.parse(leaderAddress);
     changeSeed(0, running -> running.joinSeed(address));
   }
 
@@ -220,7 +220,7 @@ public final class NodeGossip implements AutoCloseable {
    * have not joined the gossip yet are not included: after a restart of this manager, agents may
    * take longer to reconnect than the gossip takes to detect a failure.
    */
-  public synchronized Set<NodeId> missing(SwarmView view) {
+  public synchronized Set<NodeId> unreachableNodes(SwarmView view) {
     return cells.unreachableNodes(view, gossip == null ? Set.of() : gossip.missing());
   }
 
@@ -229,7 +229,7 @@ public final class NodeGossip implements AutoCloseable {
     return cells.isolatedNodes(view, reachable());
   }
 
-  public synchronized void forget(NodeId node) {
+  public synchronized void removeDepartedNode(NodeId node) {
     if (gossip != null) {
       gossip.remove(node);
     }

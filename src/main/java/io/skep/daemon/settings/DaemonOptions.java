@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hosts where the API listens: Unix sockets, and TCP on loopback
  * @param engine the Docker Engine that gets all requests that do not concern the swarm
- * @param containers runs the swarm's containers; the same engine, except during a JVM warm-up
+ * @param taskEngine runs the swarm's containers; the same engine, except during a JVM warm-up
  * @param defaultAdvertiseAddress an address or the name of an interface
  * @param metrics where the metrics are published without authentication
  */
@@ -26,7 +26,7 @@ public record DaemonOptions(
     Path dataDir,
     List<ListenAddress> hosts,
     ListenAddress engine,
-    Engine containers,
+    Engine taskEngine,
     Settings settings,
     @Nullable String defaultAdvertiseAddress,
     Optional<ListenAddress.Tcp> metrics) {
@@ -45,7 +45,7 @@ public record DaemonOptions(
 
   /** Returns the CSI drivers of cluster volumes on this host. */
   public VolumeDrivers volumeDrivers() {
-    return new HostDrivers(containers, VolumeSettings.of(settings.all()));
+    return new HostDrivers(taskEngine, VolumeSettings.of(settings.all()));
   }
 
   /** Whether the engine runs on this host, so that it can mount this host's files. */

@@ -50,7 +50,7 @@ final class MovedClasses {
   private static String text(ConfigValue value) {
     try {
       return String.valueOf(value.unwrapped());
-    } catch (ConfigException.NotResolved substitution) {
+    } catch (ConfigException.NotResolved unresolved) {
       return "";
     }
   }

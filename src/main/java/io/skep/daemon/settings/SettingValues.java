@@ -29,7 +29,7 @@ public final class SettingValues {
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\u2018-\u201e]");
 
   /** The checked settings, in which each value with an error has been replaced. */
-  public record Usable(Config config, List<Finding> findings) {}
+  public record Checked(Config config, List<Finding> findings) {}
 
   private final Config defaults;
   private final List<Finding> findings = new ArrayList<>();
@@ -41,14 +41,14 @@ public final class SettingValues {
   }
 
   /** Checks the resolved config's non-default values; a wrong type throws ConfigException. */
-  public static Usable of(Config config, Config defaults) {
+  public static Checked of(Config config, Config defaults) {
     SettingValues values = new SettingValues(config, defaults);
     defaults.withOnlyPath("skep").entrySet().stream()
         .map(Map.Entry::getKey)
         .filter(key -> !config.getValue(key).equals(defaults.getValue(key)))
         .sorted()
         .forEach(values::check);
-    return new Usable(values.config, List.copyOf(values.findings));
+    return new Checked(values.config, List.copyOf(values.findings));
   }
 
   private void check(String key) {
@@ -60,7 +60,7 @@ public final class SettingValues {
       case DURATION -> checkAmount(key, kind, config.getDuration(key, TimeUnit.MILLISECONDS));
       case SIZE -> checkAmount(key, kind, config.getBytes(key));
       case COUNT -> checkAmount(key, kind, config.getLong(key));
-      case SWITCH -> config.getBoolean(key);
+      case ON_OFF -> config.getBoolean(key);
       case LIST -> config.getStringList(key).forEach(each -> checkText(key, each));
       case TEXT -> checkText(key, config.getString(key));
     }

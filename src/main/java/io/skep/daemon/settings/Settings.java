@@ -5,15 +5,15 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import io.skep.agent.host.AgentSettings;
-import io.skep.agent.image.CleanupSettings;
+import io.skep.agent.image.ImageCleanupSettings;
 import io.skep.agent.usage.UsageSettings;
 import io.skep.agent.volume.VolumeSettings;
 import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.tracing.Tracing;
-import io.skep.audit.trail.TrailConfig;
+import io.skep.audit.trail.AuditTrailConfig;
 import io.skep.diagnosis.health.BackupWatch;
-import io.skep.external.registry.LoginSettings;
+import io.skep.external.registry.RegistryLoginSettings;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;
 import io.skep.leader.TermActors;
@@ -55,7 +55,7 @@ public record Settings(
     JournalKind journal,
     Duration commandTimeout,
     Duration entityIdle,
-    int entityMaximumWaiting,
+    int maxQueuedPerEntity,
     Duration stopTimeout,
     Duration leaderWait,
     int warmupWrites,
@@ -70,15 +70,15 @@ public record Settings(
   public static Settings load(@Nullable Path file) {
     try {
       Config userConfig = file == null ? ConfigFactory.empty() : parse(file);
-      Config known = defaults().resolve();
-      List<Finding> findings = new ArrayList<>(SettingNames.findUnknown(userConfig, known));
-      SettingValues.Usable usable =
+      Config defaultConfig = defaults().resolve();
+      List<Finding> findings = new ArrayList<>(SettingNames.findUnknown(userConfig, defaultConfig));
+      SettingValues.Checked usable =
           SettingValues.of(
               ConfigFactory.defaultOverrides()
                   .withFallback(userConfig)
                   .withFallback(defaults())
                   .resolve(),
-              known);
+              defaultConfig);
       findings.addAll(usable.findings());
       return read(usable.config(), findings);
     } catch (ConfigException | IllegalArgumentException e) {
@@ -110,11 +110,11 @@ public record Settings(
     try {
       var _ = RetentionSettings.of(all.getConfig("skep"));
       var _ = ViewCheckpoints.Limits.of(all.getConfig("skep.checkpoints"));
-      var _ = TrailConfig.of(all);
+      var _ = AuditTrailConfig.of(all);
       var _ = Limits.of(all);
       var _ = UsageSettings.of(all);
-      var _ = CleanupSettings.of(all);
-      var _ = LoginSettings.of(all);
+      var _ = ImageCleanupSettings.of(all);
+      var _ = RegistryLoginSettings.of(all);
       var _ = VolumeSettings.of(all);
       var _ = BackupWatch.maxAge(all);
       var _ = discovery();
@@ -136,7 +136,7 @@ public record Settings(
   }
 
   /** Skep's own settings that differ from their defaults. Secrets are never among them. */
-  public SortedMap<String, String> changed() {
+  public SortedMap<String, String> nonDefaults() {
     SortedMap<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> defaultEntry :
         ConfigFactory.defaultReferenceUnresolved().withOnlyPath("skep").entrySet()) {
@@ -223,8 +223,8 @@ public record Settings(
         agent.getInt("long-calls"));
   }
 
-  public TermActors.Settings leader() {
+  public TermActors.Settings leaderSettings() {
     return new TermActors.Settings(
-        entityIdle(), entityMaximumWaiting(), commandTimeout(), Limits.of(all));
+        entityIdle(), maxQueuedPerEntity(), commandTimeout(), Limits.of(all));
   }
 }

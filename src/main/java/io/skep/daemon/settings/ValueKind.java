@@ -10,7 +10,7 @@ enum ValueKind {
   DURATION,
   SIZE,
   COUNT,
-  SWITCH,
+  ON_OFF,
   LIST,
   TEXT;
 
@@ -24,14 +24,14 @@ enum ValueKind {
           "skep.trail.ttl", DURATION,
           "skep.nodes.quiet", DURATION);
 
-  private static final Set<String> OFF = Set.of("off", "false");
+  private static final Set<String> OFF_VALUES = Set.of("off", "false");
 
   static ValueKind of(String key, ConfigValue defaultValue) {
     String text = String.valueOf(defaultValue.unwrapped());
     return switch (defaultValue.valueType()) {
       case NUMBER -> defaultValue.unwrapped() instanceof Double ? TEXT : COUNT;
       case LIST -> LIST;
-      case BOOLEAN -> SWITCH;
+      case BOOLEAN -> ON_OFF;
       case STRING, OBJECT, NULL -> {
         if (text.matches("\\d+ ?(ms|s|m|h|d)")) {
           yield DURATION;
@@ -40,7 +40,7 @@ enum ValueKind {
           yield SIZE;
         }
         yield key.equals("skep.metrics.nodes-by-state")
-            ? SWITCH
+            ? ON_OFF
             : TYPE_UNLESS_OFF.getOrDefault(key, TEXT);
       }
     };
@@ -48,6 +48,6 @@ enum ValueKind {
 
   /** Whether this setting can be turned off, and is. */
   static boolean isOff(Config config, String key) {
-    return TYPE_UNLESS_OFF.containsKey(key) && OFF.contains(config.getString(key));
+    return TYPE_UNLESS_OFF.containsKey(key) && OFF_VALUES.contains(config.getString(key));
   }
 }

@@ -59,15 +59,15 @@ public final class ActivatedSocket {
         : configured;
   }
 
-  public static void serveBy(ApiServer server) throws IOException {
+  public static void serveWith(ApiServer server) throws IOException {
     if (!isActivated()) {
       return;
     }
     Channel inherited =
         preservingOutput(
             kernel -> {
-              kernel.require(Call.DUP3, SD_LISTEN_FDS_START, 0);
-              kernel.require(Call.CLOSE, SD_LISTEN_FDS_START);
+              kernel.call(Call.DUP3, SD_LISTEN_FDS_START, 0);
+              kernel.call(Call.CLOSE, SD_LISTEN_FDS_START);
               return System.inheritedChannel();
             });
     if (!(inherited instanceof ServerSocketChannel channel)) {
@@ -95,8 +95,8 @@ public final class ActivatedSocket {
       try {
         return step.run(kernel);
       } finally {
-        kernel.require(Call.DUP3, out, 1);
-        kernel.require(Call.DUP3, err, 2);
+        kernel.call(Call.DUP3, out, 1);
+        kernel.call(Call.DUP3, err, 2);
       }
     }
   }

@@ -70,25 +70,25 @@ final class ContainerMounts {
     long clonedMount = kernel.open(Call.OPEN_TREE, AT_FDCWD, source, OPEN_TREE_CLONE | O_CLOEXEC);
     long namespace =
         kernel.open(Call.OPENAT, AT_FDCWD, kernel.cString("/proc/" + pid + "/ns/mnt"), O_CLOEXEC);
-    kernel.require(Call.UNSHARE, CLONE_FS);
-    kernel.require(Call.SETNS, namespace, CLONE_NEWNS);
+    kernel.call(Call.UNSHARE, CLONE_FS);
+    kernel.call(Call.SETNS, namespace, CLONE_NEWNS);
     // From here on paths resolve inside the container, so its symlinks cannot reach the host.
-    if (kernel.attempt(Call.CHDIR, target) == 0) {
+    if (kernel.tryCall(Call.CHDIR, target) == 0) {
       return false;
     }
     // Unmount first, because nothing can be mounted on a deleted file. This may fail if an
     // interrupted attempt has already done it.
-    kernel.attempt(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
-    kernel.require(
+    kernel.tryCall(Call.UMOUNT2, target, MNT_DETACH | UMOUNT_NOFOLLOW);
+    kernel.call(
         Call.MOVE_MOUNT,
         clonedMount,
         kernel.cString(""),
         AT_FDCWD,
         target,
         MOVE_MOUNT_F_EMPTY_PATH);
-    kernel.require(Call.MOUNT, 0, target, 0, MS_PRIVATE);
+    kernel.call(Call.MOUNT, 0, target, 0, MS_PRIVATE);
     if (readOnly) {
-      kernel.require(Call.MOUNT, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY);
+      kernel.call(Call.MOUNT, 0, target, 0, MS_REMOUNT | MS_BIND | MS_RDONLY);
     }
     return true;
   }

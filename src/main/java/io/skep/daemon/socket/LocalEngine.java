@@ -86,7 +86,7 @@ final class LocalEngine implements AutoCloseable {
     }
   }
 
-  JsonNode containers() throws IOException, ExecutionException, InterruptedException {
+  JsonNode allContainers() throws IOException, ExecutionException, InterruptedException {
     return get("/containers/json?all=1");
   }
 
@@ -102,7 +102,7 @@ final class LocalEngine implements AutoCloseable {
   }
 
   private JsonNode get(String path) throws IOException, ExecutionException, InterruptedException {
-    EngineClient.Answer response = send("GET", path);
+    EngineClient.Response response = send("GET", path);
     int status = response.head().status();
     if (status >= 500) {
       throw new IOException(path + ": status " + status);
@@ -110,7 +110,7 @@ final class LocalEngine implements AutoCloseable {
     return status == 200 ? Json.tree(response.body()) : Json.object();
   }
 
-  private EngineClient.Answer send(String method, String path)
+  private EngineClient.Response send(String method, String path)
       throws ExecutionException, InterruptedException {
     return client
         .send(method, path, Headers.NONE, ByteString.emptyByteString())

@@ -36,7 +36,10 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final PlainContainers plainContainers;
 
   public MountedSockets(
-      List<ListenAddress> hosts, EngineProxy engine, Identities identities, IntSupplier defaults) {
+      List<ListenAddress> hosts,
+      EngineProxy engine,
+      Identities identities,
+      IntSupplier defaultsVersion) {
     this.engine = socketPath(engine.client().address()).orElse(null);
     this.apiSockets =
         Stream.concat(
@@ -47,7 +50,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     this.localEngine = new LocalEngine(engine.client(), this::engineRestarted);
     this.remounts = new Remounts(localEngine, this.engine);
     this.passed = new PassedSockets(served, localEngine);
-    this.plainContainers = new PlainContainers(this::hostSockets, served, passed, defaults);
+    this.plainContainers = new PlainContainers(this::hostSockets, served, passed, defaultsVersion);
   }
 
   private static Optional<Path> socketPath(ListenAddress address) {
@@ -74,7 +77,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   }
 
   /** Starts to serve containers, and renews the mounts of the daemon's own API sockets. */
-  public void serveBy(ApiServer started) {
+  public void serveWith(ApiServer started) {
     server.complete(started);
     remounts.start(Set.copyOf(apiSockets), Remounts.OnFailure.WARN);
     if (ActivatedSocket.isActivated()) {

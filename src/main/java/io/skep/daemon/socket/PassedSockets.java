@@ -95,7 +95,7 @@ final class PassedSockets {
     engine.submit(
         () -> {
           Set<Path> sockets = new HashSet<>();
-          for (JsonNode container : engine.containers()) {
+          for (JsonNode container : engine.allContainers()) {
             try {
               SocketOwner.of(container).map(this::open).ifPresent(sockets::add);
             } catch (ApiException e) {
@@ -112,7 +112,7 @@ final class PassedSockets {
       engine.submit(
           () -> {
             if (markIdle()) {
-              closeIdle(engine.containers());
+              closeIdle(engine.allContainers());
             }
           });
     }

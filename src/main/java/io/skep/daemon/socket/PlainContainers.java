@@ -11,7 +11,7 @@ import io.skep.api.http.Handler;
 import io.skep.api.http.Json;
 import io.skep.model.Default;
 import io.skep.model.socket.SocketPaths;
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,11 +29,15 @@ import org.apache.pekko.util.ByteString;
  * They get a socket of the swarm's API instead (a "passed" socket), with their creator's rights.
  */
 record PlainContainers(
-    Supplier<HostSockets> host, ServedSockets served, PassedSockets passed, IntSupplier defaults) {
+    Supplier<HostSockets> host,
+    ServedSockets served,
+    PassedSockets passed,
+    IntSupplier defaultsFormat) {
   private static final ByteString SOURCE_LABEL_PREFIX =
       ByteString.fromString(SocketSources.SOURCE_LABEL_PREFIX);
   private static final String ROLE_IGNORED_WARNING =
-      SocketLabels.ROLE + " limits only services; this container has the rights of its creator";
+      DockerSocketLabels.ROLE
+          + " limits only services; this container has the rights of its creator";
 
   CompletionStage<ApiResponse> handleCreate(ApiRequest request, Handler next) {
     if (request.body().isEmpty() || !(request.json() instanceof ObjectNode container)) {
@@ -44,12 +48,12 @@ record PlainContainers(
     Predicate<String> isSocket =
         socketMatcher()
             .or(source -> callerSockets.stream().anyMatch(path -> isSamePath(source, path)));
-    if (SocketSources.of(container).stream().noneMatch(isSocket)) {
+    if (SocketSources.bindSources(container).stream().noneMatch(isSocket)) {
       return next.handle(request);
     }
     // Replace sockets only by label, for a task, or once the swarm has made this the default.
-    if (!container.path("Labels").has(SocketLabels.SOCKET)
-        && !Default.PLAIN_SOCKETS.isIn(defaults.getAsInt())
+    if (!container.path("Labels").has(DockerSocketLabels.SOCKET)
+        && !Default.PLAIN_SOCKETS.isIn(defaultsFormat.getAsInt())
         && !request.principal().isTask()) {
       return next.handle(request);
     }
@@ -69,7 +73,7 @@ record PlainContainers(
               owner.writeLabels(SocketSources.replace(container, isSocket, socket::toString));
               return next.handle(request.withBody(Json.line(container)));
             });
-    return container.path("Labels").has(SocketLabels.ROLE)
+    return container.path("Labels").has(DockerSocketLabels.ROLE)
         ? created.thenApply(
             response ->
                 transform(
@@ -79,7 +83,7 @@ record PlainContainers(
 
   /** Restores the originally requested mount sources in an inspect or list response. */
   ApiResponse restoreSources(ApiResponse response) {
-    if (!(response.body() instanceof ApiResponse.Whole(ByteString bytes))
+    if (!(response.body() instanceof ApiResponse.InMemory(ByteString bytes))
         || !bytes.containsSlice(SOURCE_LABEL_PREFIX)) {
       return response;
     }
@@ -98,10 +102,10 @@ record PlainContainers(
   }
 
   private static boolean wantsEngine(JsonNode container) {
-    String value = container.path("Labels").path(SocketLabels.SOCKET).asText("swarm");
+    String value = container.path("Labels").path(DockerSocketLabels.SOCKET).asText("swarm");
     if (!value.equals("swarm") && !value.equals("engine")) {
       throw new ApiException(
-          400, SocketLabels.SOCKET + ": " + value + " (expected: swarm or engine)");
+          400, DockerSocketLabels.SOCKET + ": " + value + " (expected: swarm or engine)");
     }
     return value.equals("engine");
   }
@@ -120,7 +124,7 @@ record PlainContainers(
   /** Applies a change to the JSON object, or to each object, of a successful response. */
   private static ApiResponse transform(ApiResponse response, Consumer<ObjectNode> change) {
     if (response.status() >= 300
-        || !(response.body() instanceof ApiResponse.Whole(ByteString bytes))) {
+        || !(response.body() instanceof ApiResponse.InMemory(ByteString bytes))) {
       return response;
     }
     try {

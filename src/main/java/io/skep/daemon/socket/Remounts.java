@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.agent.engine.TaskLabels;
 import io.skep.model.socket.SocketPaths;
 import io.skep.model.spec.ComposeService;
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
 
   private void renewAll(Set<Path> sockets, OnFailure onFailure)
       throws IOException, ExecutionException, InterruptedException {
-    for (JsonNode listed : engine.containers()) {
+    for (JsonNode listed : engine.allContainers()) {
       for (Path socket : sockets) {
         List<JsonNode> mounts = mountsOf(socket, listed);
         if (mounts.isEmpty()) {
@@ -90,7 +90,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
   private Path socketToMount(Path socket, JsonNode container) {
     return engineSocket != null
             && SocketPaths.same(socket.toString(), SocketPaths.DEFAULT)
-            && container.path("Labels").path(SocketLabels.SOCKET).asText().equals("engine")
+            && container.path("Labels").path(DockerSocketLabels.SOCKET).asText().equals("engine")
         ? engineSocket
         : socket;
   }

@@ -23,7 +23,7 @@ final class SocketSources {
   private SocketSources() {}
 
   /** Returns the sources of the bind mounts in a request to create a container. */
-  static List<String> of(JsonNode request) {
+  static List<String> bindSources(JsonNode request) {
     List<String> sources = new ArrayList<>();
     mapSources(
         request.path("HostConfig"),

@@ -68,14 +68,14 @@ final class SystemCalls implements AutoCloseable {
 
   /** Makes a call that returns a descriptor, which is closed with this object. */
   long open(Call call, long... arguments) throws IOException {
-    long descriptor = require(call, arguments);
+    long descriptor = call(call, arguments);
     descriptors.add(descriptor);
     return descriptor;
   }
 
   /** Makes a call that must succeed. */
-  long require(Call call, long... arguments) throws IOException {
-    long result = attempt(call, arguments);
+  long call(Call call, long... arguments) throws IOException {
+    long result = tryCall(call, arguments);
     if (result < 0) {
       throw new IOException(
           call.name().toLowerCase(Locale.ROOT)
@@ -86,7 +86,7 @@ final class SystemCalls implements AutoCloseable {
   }
 
   /** Makes a call, with 0 for missing arguments; returns -1 if it fails. */
-  long attempt(Call call, long... arguments) throws IOException {
+  long tryCall(Call call, long... arguments) throws IOException {
     long number = call.number();
     long[] all = Arrays.copyOf(arguments, MAX_ARGUMENTS);
     try {
@@ -112,7 +112,7 @@ final class SystemCalls implements AutoCloseable {
   public void close() throws IOException {
     try (arena) {
       for (long descriptor : descriptors) {
-        attempt(Call.CLOSE, descriptor);
+        tryCall(Call.CLOSE, descriptor);
       }
     }
   }

@@ -56,7 +56,9 @@ final class AddressExchange implements AutoCloseable {
     this.manager = manager;
     this.report = new AddressReport(client);
     this.search =
-        manager == null ? null : new ManagerSearch(client, manager.managers(), connections.hints());
+        manager == null
+            ? null
+            : new ManagerSearch(client, manager.raftGroup(), connections.addressHints());
     connections.tryManagers(ownAddress.givenManagers());
   }
 
@@ -71,7 +73,7 @@ final class AddressExchange implements AutoCloseable {
       confirmed = false;
     }
     boolean shouldSearch = outage && hasOtherManagers();
-    boolean shouldReport = !confirmed && (connected || ownAddress.hasUnreportedMove());
+    boolean shouldReport = !confirmed && (connected || ownAddress.hasUnreportedChange());
     Thread previous = worker;
     if ((shouldSearch || shouldReport) && !closed && (previous == null || !previous.isAlive())) {
       worker =
@@ -81,12 +83,12 @@ final class AddressExchange implements AutoCloseable {
 
   boolean isConnectedToLeader() {
     return (manager != null && state.get().member()) // in the Raft group
-        ? manager.managers().hasQuorum()
-        : connections.errorMessage().isEmpty() && connections.lastReceived().leader() != null;
+        ? manager.raftGroup().hasQuorum()
+        : connections.errorMessage().isEmpty() && connections.knownManagers().leader() != null;
   }
 
   boolean hasOtherManagers() {
-    return manager != null && manager.managers().members().size() > 1;
+    return manager != null && manager.raftGroup().members().size() > 1;
   }
 
   private void run(boolean shouldSearch, boolean shouldReport) {
@@ -112,7 +114,7 @@ final class AddressExchange implements AutoCloseable {
       confirm(true);
       return;
     }
-    String leader = connections.lastReceived().leader();
+    String leader = connections.knownManagers().leader();
     List<String> targets =
         leader != null && !queryAllManagers
             ? List.of(leader)
@@ -127,9 +129,9 @@ final class AddressExchange implements AutoCloseable {
       case AddressReport.Outdated it -> report.send(addresses, List.of(it.leader()));
       case AddressReport.Refused it -> warnOnChange(it.message());
       case AddressReport.Unanswered it -> {
-        if (!it.older().isEmpty()) {
-          if (ownAddress.hasUnreportedMove()) {
-            report.send(addresses, it.older());
+        if (!it.oldManagers().isEmpty()) {
+          if (ownAddress.hasUnreportedChange()) {
+            report.send(addresses, it.oldManagers());
           }
           confirm(false);
           confirmed = true;
@@ -143,7 +145,7 @@ final class AddressExchange implements AutoCloseable {
     if (closed) {
       return; // The files may already belong to the next address change.
     }
-    ownAddress.markMoveReported();
+    ownAddress.markChangeReported();
     refusal = "";
     if (knowsLeader) {
       ownAddress.setGivenManagers(List.of());
@@ -163,9 +165,9 @@ final class AddressExchange implements AutoCloseable {
   /** All known or possible control addresses of managers. */
   List<String> managerAddresses() {
     return Stream.of(
-            Stream.ofNullable(connections.lastReceived().leader()),
+            Stream.ofNullable(connections.knownManagers().leader()),
             state.get().managers().stream(),
-            connections.hints().all().stream())
+            connections.addressHints().all().stream())
         .flatMap(each -> each)
         .distinct()
         .toList();
@@ -183,7 +185,7 @@ final class AddressExchange implements AutoCloseable {
     SwarmState current = state.get();
     // If this host is a clone of a manager, the original is still at the old address.
     Stream<String> original =
-        current.isManager() ? Stream.of(current.advertised()) : Stream.empty();
+        current.isManager() ? Stream.of(current.controlAddress()) : Stream.empty();
     List<String> targets = Stream.concat(managerAddresses().stream(), original).distinct().toList();
     return report.checkUntilFinal(Moved.to(newState), targets)
             instanceof AddressReport.Refused refused

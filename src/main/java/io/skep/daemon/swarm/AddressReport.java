@@ -37,8 +37,8 @@ record AddressReport(ControlClient client) {
   /** Another host has this node's identity; not final while that host may be dead. */
   record Refused(String message, boolean isFinal) implements Response {}
 
-  /** No leader responded; {@code older} are the managers too old to support the check. */
-  record Unanswered(List<String> older) implements Response {}
+  /** No leader responded; {@code oldManagers} are the managers too old to support the check. */
+  record Unanswered(List<String> oldManagers) implements Response {}
 
   /** Queries all the managers in parallel, and returns the leader's response. */
   Response check(Moved addresses, List<String> managers) throws InterruptedException {
@@ -59,7 +59,7 @@ record AddressReport(ControlClient client) {
     for (int i = 0; i < managers.size(); i++) {
       Response response = responses.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (response instanceof Unanswered unanswered) {
-        older.addAll(unanswered.older());
+        older.addAll(unanswered.oldManagers());
       } else if (response != null) {
         return response;
       }

@@ -21,11 +21,11 @@ final class AddressSources {
     return Map.of(
         AddressUse.ADVERTISED,
         advertised == null
-            ? AdvertiseAddress.source(defaultAdvertise)
-            : AddressSource.given(names.advertise()),
+            ? AdvertiseAddress.sourceOf(defaultAdvertise)
+            : AddressSource.ofInterfaceOrFixed(names.advertise()),
         AddressUse.LISTEN,
-        AddressSource.given(names.listen()),
+        AddressSource.ofInterfaceOrFixed(names.listen()),
         AddressUse.DATA_PATH,
-        AddressSource.given(names.dataPath()));
+        AddressSource.ofInterfaceOrFixed(names.dataPath()));
   }
 }

@@ -66,8 +66,12 @@ record DaemonState(
   /** Returns a number that identifies the Skep release whose default behaviors the swarm uses. */
   int defaults(Path swarmDir) {
     if (node != null) {
-      return node.active().map(it -> it.view().current().defaults()).orElseGet(node::defaults);
+      return node.activeSwarm()
+          .map(it -> it.view().current().defaultsVersion())
+          .orElseGet(node::defaultsVersion);
     }
-    return state() == LocalNodeState.INACTIVE ? Default.NEWEST : new StoredDefaults(swarmDir).get();
+    return state() == LocalNodeState.INACTIVE
+        ? Default.NEWEST
+        : new StoredDefaults(swarmDir).format();
   }
 }

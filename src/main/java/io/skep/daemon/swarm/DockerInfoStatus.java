@@ -41,7 +41,7 @@ record DockerInfoStatus(
   }
 
   private String error() {
-    return address.refusal().orElseGet(this::localError);
+    return address.leaderRefusal().orElseGet(this::localError);
   }
 
   private String localError() {

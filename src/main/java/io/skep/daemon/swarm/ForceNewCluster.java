@@ -127,7 +127,7 @@ final class ForceNewCluster {
                         .commands()
                         .volume(
                             id,
-                            new VolumeCommand.DoubtVolume(
+                            new VolumeCommand.DetachFromSuspects(
                                 Volumes.possiblyAttachedHosts(view, entry.value())),
                             meta),
                     NodeStart.BOOTSTRAP_TIMEOUT));
@@ -143,7 +143,7 @@ final class ForceNewCluster {
     if (self.managerStatus() == null) {
       commands.add(
           new SetManagerStatus(
-              new ManagerStatus(true, Reachability.REACHABLE, state.advertised())));
+              new ManagerStatus(true, Reachability.REACHABLE, state.controlAddress())));
     }
     for (NodeCommand command : commands) {
       var result = system.commands().node(state.nodeId(), command, meta);
@@ -159,7 +159,7 @@ final class ForceNewCluster {
   private static CompletableFuture<?> demoteOthers(
       SwarmState state, ManagerSystem system, Meta meta) {
     CompletableFuture<?> demotions = CompletableFuture.completedFuture(null);
-    Meta cause =
+    Meta demotionMeta =
         new Meta(
             meta.time(),
             meta.principal(),
@@ -177,12 +177,15 @@ final class ForceNewCluster {
               demotions,
               system
                   .commands()
-                  .node(each.getKey(), new SetManagerStatus(null), cause)
+                  .node(each.getKey(), new SetManagerStatus(null), demotionMeta)
                   .thenCompose(
                       done ->
                           system
                               .commands()
-                              .node(each.getKey(), new UpdateNode(worker, node.revision()), cause))
+                              .node(
+                                  each.getKey(),
+                                  new UpdateNode(worker, node.revision()),
+                                  demotionMeta))
                   .toCompletableFuture());
     }
     return demotions;

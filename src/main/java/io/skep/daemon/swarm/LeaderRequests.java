@@ -108,6 +108,6 @@ record LeaderRequests(ControlClient client) {
   }
 
   private static boolean isFinal(int status) {
-    return status == ManagerPromotion.NOT_REACHED || status == 400 || status == 404;
+    return status == ManagerPromotion.MANAGER_UNREACHABLE || status == 400 || status == 404;
   }
 }

@@ -43,7 +43,7 @@ final class ManagerSearch {
     List<Found> found =
         Stream.concat(known.stream(), learnedAddresses.stream())
             .distinct()
-            .filter(address -> !address.equals(self.advertised()))
+            .filter(address -> !address.equals(self.controlAddress()))
             .map(address -> query(address, self))
             .toList()
             .stream()

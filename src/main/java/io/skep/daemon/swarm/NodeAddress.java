@@ -1,7 +1,7 @@
 package io.skep.daemon.swarm;
 
 import io.skep.api.control.LocalManager;
-import io.skep.api.gate.NodeMove;
+import io.skep.api.gate.AddressChange;
 import io.skep.api.http.ApiException;
 import io.skep.daemon.peers.ManagerConnections;
 import io.skep.node.AddressMove;
@@ -123,7 +123,7 @@ final class NodeAddress implements AutoCloseable {
    */
   private Optional<InetAddress> findSourceAddress(SwarmState current) {
     return current.isManager() && !exchange().hasOtherManagers()
-        ? SourceAddress.findByRoute(ControlClient.address(current.advertised()))
+        ? SourceAddress.findByRoute(ControlClient.address(current.controlAddress()))
         : exchange().managerAddresses().stream()
             .flatMap(each -> SourceAddress.findByConnecting(ControlClient.address(each)).stream())
             .findFirst();
@@ -154,7 +154,7 @@ final class NodeAddress implements AutoCloseable {
    * Stores the addresses that an operator has given, and returns whether they have changed. Blocks.
    * Throws {@link ApiException} if another host has this node's identity.
    */
-  boolean move(NodeMove request)
+  boolean changeAddresses(AddressChange request)
       throws IOException, AdvertiseAddress.InvalidAddressException, InterruptedException {
     AddressMove move = AddressMove.of(request.address(), request.dataPath());
     SwarmState current = stateFile.current();
@@ -178,7 +178,7 @@ final class NodeAddress implements AutoCloseable {
   /** A host that still has the node's address and reaches the leader is not a clone. */
   private boolean mayBeClone(SwarmState current) {
     return ownAddress.missing(current).contains(AddressUse.ADVERTISED)
-        || refusal().isPresent()
+        || leaderRefusal().isPresent()
         || (!current.isManager() && !exchange().isConnectedToLeader());
   }
 
@@ -187,7 +187,7 @@ final class NodeAddress implements AutoCloseable {
     if (previous.withAddressesOf(next).equals(previous)) {
       return false;
     }
-    ownAddress.markMoved();
+    ownAddress.markChanged();
     stateFile.change(current -> current.withAddressesOf(next));
     LOG.info(
         "this node advertises {} (was {}), listens on {}, and has the data path address {}",
@@ -204,7 +204,7 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /** Why the leader refuses this node's addresses; empty if it does not. */
-  Optional<String> refusal() {
+  Optional<String> leaderRefusal() {
     return Optional.ofNullable(exchange)
         .flatMap(AddressExchange::refusal)
         .or(() -> changeRefusal.filter(_ -> problem().isPresent()));
@@ -216,7 +216,7 @@ final class NodeAddress implements AutoCloseable {
     return running != null
         && running.hasOtherManagers()
         && !running.isConnectedToLeader()
-        && (ownAddress.hasUnreportedMove() || problem().isPresent());
+        && (ownAddress.hasUnreportedChange() || problem().isPresent());
   }
 
   @Override

@@ -37,17 +37,17 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private final LeaderRequests requests;
-  private final Supplier<SwarmState> state;
+  private final Supplier<SwarmState> swarmState;
   private final Engine engine;
   private final ContainerNetworks networks;
 
   NodeAttachments(
       LeaderRequests requests,
-      Supplier<SwarmState> state,
+      Supplier<SwarmState> swarmState,
       Engine engine,
       ContainerNetworks networks) {
     this.requests = requests;
-    this.state = state;
+    this.swarmState = swarmState;
     this.engine = engine;
     this.networks = networks;
   }
@@ -94,9 +94,9 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
                           ContainerAttachmentRoute.ATTACH_PATH, request, OverlayAttachment.class),
                   ELECTION_TIMEOUT);
           try {
-            Optional<String> obstacle = networks.unsupportedReason(attachment.network());
-            if (obstacle.isPresent()) {
-              throw new ApiException(501, obstacle.get());
+            Optional<String> unsupported = networks.unsupportedReason(attachment.network());
+            if (unsupported.isPresent()) {
+              throw new ApiException(501, unsupported.get());
             }
             EngineOverlay overlay = networkEngine.ensureOverlay(attachment.network());
             networks.awaitApplied(attachment);
@@ -161,12 +161,12 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
   }
 
   @Override
-  public void removed(String container, String network) {
+  public void reportRemoved(String container, String network) {
     logFailure(container, detach(container, network));
   }
 
   @Override
-  public void changed(String container, String network, ObservedContainer observed) {
+  public void reportChanged(String container, String network, ObservedContainer observed) {
     Observe request = new Observe(container, network, observed);
     logFailure(
         container,
@@ -183,10 +183,10 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
 
   private <T> T sendToLeader(String path, Object body, Class<T> responseType)
       throws InterruptedException {
-    SwarmState current = state.get();
+    SwarmState current = swarmState.get();
     List<String> managers = new ArrayList<>(current.managers());
     if (current.isManager()) {
-      managers.add(current.advertised()); // this node may be the leader
+      managers.add(current.controlAddress()); // this node may be the leader
     }
     return requests.firstResponse(
         requests.withLeaderFirst(managers),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory the swarm's data directory
  * @param leaderDependencies the daemon's services for the leader's control loops
  * @param logins this node's own registry credentials
- * @param onRenewed receives the role in this node's certificate after each renewal
+ * @param onCertRenewed receives the role in this node's certificate after each renewal
  */
 record NodeDependencies(
     DaemonOptions options,
@@ -31,7 +31,7 @@ record NodeDependencies(
     NodeImages images,
     NodeLogins logins,
     BackupWatch backups,
-    Consumer<NodeRole> onRenewed) {
+    Consumer<NodeRole> onCertRenewed) {
 
   /** The directory in which {@code skep migrate} keeps its data for a return to Docker Swarm. */
   Path migrationDirectory() {

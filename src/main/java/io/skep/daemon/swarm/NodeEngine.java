@@ -13,7 +13,7 @@ import io.skep.agent.engine.LogRequest;
 import io.skep.agent.engine.LogSink;
 import io.skep.agent.engine.VolumeStore;
 import io.skep.agent.host.ContainerNetworks;
-import io.skep.agent.image.LoggedInPull;
+import io.skep.agent.image.AuthenticatedPull;
 import io.skep.agent.image.NodeImages;
 import io.skep.ca.Credentials;
 import io.skep.external.registry.NodeLogins;
@@ -49,7 +49,7 @@ final class NodeEngine implements Engine {
   private final NodeImages images;
   private final NodeLogins logins; // chooses the credentials for a registry
   private volatile @Nullable EngineWatcher watcher;
-  private volatile @Nullable List<Path> directories;
+  private volatile @Nullable List<Path> engineDirs;
 
   NodeEngine(
       Engine engine,
@@ -71,15 +71,15 @@ final class NodeEngine implements Engine {
   private void onCertificateReplaced() {
     EngineWatcher current = watcher;
     if (current != null) {
-      current.changed();
+      current.descriptionChanged();
     }
   }
 
   @Override
   public NodeDescription describe() {
     NodeDescription description = engine.describe();
-    if (directories == null) {
-      directories = findDirectories();
+    if (engineDirs == null) {
+      engineDirs = findDirectories();
     }
     return new NodeDescription(
         description.hostname(),
@@ -107,7 +107,7 @@ final class NodeEngine implements Engine {
 
   /** The engine's data directories, from a cache so as not to block; empty until described. */
   List<Path> knownDirectories() {
-    return Objects.requireNonNullElse(directories, List.of());
+    return Objects.requireNonNullElse(engineDirs, List.of());
   }
 
   /** Adds a label with the reason, if this node's overlay networking has a problem. */
@@ -124,8 +124,9 @@ final class NodeEngine implements Engine {
   }
 
   @Override
-  public void pull(String image, @Nullable String registryAuth, Runnable answered) {
-    images.pull(image, () -> LoggedInPull.run(engine, logins, image, registryAuth, answered));
+  public void pull(String image, @Nullable String registryAuth, Runnable onResponse) {
+    images.pull(
+        image, () -> AuthenticatedPull.run(engine, logins, image, registryAuth, onResponse));
   }
 
   @Override
@@ -180,7 +181,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public Optional<String> checkRegistryAccess(String image, @Nullable String registryAuth) {
-    return LoggedInPull.checkAccess(engine, logins, image, registryAuth);
+    return AuthenticatedPull.checkAccess(engine, logins, image, registryAuth);
   }
 
   @Override
@@ -200,8 +201,8 @@ final class NodeEngine implements Engine {
   }
 
   @Override
-  public boolean retainNetworks(Set<String> desired) {
-    return engine.retainNetworks(desired);
+  public boolean retainNetworks(Set<String> neededIds) {
+    return engine.retainNetworks(neededIds);
   }
 
   @Override
@@ -226,8 +227,8 @@ final class NodeEngine implements Engine {
   }
 
   @Override
-  public Optional<Ending> ending(String container) {
-    return engine.ending(container);
+  public Optional<Ending> terminationCause(String container) {
+    return engine.terminationCause(container);
   }
 
   @Override
@@ -258,7 +259,7 @@ final class NodeEngine implements Engine {
   @Override
   public void watch(EngineWatcher watcher) {
     this.watcher = watcher;
-    directories = null; // The engine may have restarted with other directories.
+    engineDirs = null; // The engine may have restarted with other directories.
     engine.watch(watcher);
   }
 }

@@ -17,7 +17,7 @@ import io.skep.node.NodeKeys;
 import io.skep.node.OwnAddress;
 import io.skep.node.SwarmState;
 import io.skep.transport.ControlClient;
-import io.skep.transport.JoinClient.Applicant;
+import io.skep.transport.JoinClient.JoinData;
 import io.skep.transport.JoinedNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,14 +34,14 @@ final class NodeEnrollment {
   private final SwarmJoin request;
   private final AdvertiseAddress.HostPort listen;
   private final AdvertiseAddress.HostPort advertise;
-  private final Map<AddressUse, AddressSource> sources;
+  private final Map<AddressUse, AddressSource> addressSources;
 
   private NodeEnrollment(
       SwarmJoin request,
       AdvertiseAddress.HostPort listen,
       AdvertiseAddress.HostPort advertise,
-      Map<AddressUse, AddressSource> sources) {
-    this.sources = sources;
+      Map<AddressUse, AddressSource> addressSources) {
+    this.addressSources = addressSources;
     this.request = request;
     this.listen = listen;
     this.advertise = advertise;
@@ -55,7 +55,7 @@ final class NodeEnrollment {
     String given = request.advertiseHost() == null ? defaultAdvertise : request.advertiseHost();
     AdvertiseAddress.HostPort advertise =
         given != null && !given.isEmpty()
-            ? AdvertiseAddress.advertise(given, null, listen)
+            ? AdvertiseAddress.choose(given, null, listen)
             : new AdvertiseAddress.HostPort(
                 sourceAddressFor(request.managers().getFirst()), listen.port());
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
@@ -83,7 +83,7 @@ final class NodeEnrollment {
     }
   }
 
-  String address() {
+  String advertisedHost() {
     return advertise.host();
   }
 
@@ -92,14 +92,14 @@ final class NodeEnrollment {
   }
 
   /** The data for the join request, with the engine's description if the engine responds. */
-  Applicant applicant(io.skep.agent.engine.Engine engine) {
+  JoinData joinData(io.skep.agent.engine.Engine engine) {
     NodeDescription description;
     try {
       description = engine.describe().withRelease(Release.CURRENT);
     } catch (EngineException unavailable) {
       description = null;
     }
-    return new Applicant(
+    return new JoinData(
         request.token(),
         request.availability(),
         advertise.host(),
@@ -110,8 +110,8 @@ final class NodeEnrollment {
   /** Stores the node's credentials and addresses, and returns its initial state. */
   SwarmState store(JoinedNode joinedNode, Path directory) throws IOException {
     Files.createDirectories(directory);
-    new OwnAddress(directory).recordSources(sources);
-    NodeKeys nodeKeys = NodeKeys.empty(directory);
+    new OwnAddress(directory).recordSources(addressSources);
+    NodeKeys nodeKeys = NodeKeys.createEmpty(directory);
     var _ = Credentials.create(nodeKeys.keyStore(), joinedNode.certificate());
     ListenPorts listenPorts = ListenPorts.choose(listen, advertise.host());
     List<String> managers = new ArrayList<>(joinedNode.response().managers());

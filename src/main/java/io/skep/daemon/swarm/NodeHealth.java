@@ -82,7 +82,7 @@ record NodeHealth(
 
   @Override
   public List<String> driverErrors() {
-    return volumes.errors();
+    return volumes.driverErrors();
   }
 
   @Override
@@ -108,6 +108,6 @@ record NodeHealth(
 
   @Override
   public Optional<String> promotionBlocker() {
-    return node.roles().controlPortError();
+    return node.roleChange().controlPortError();
   }
 }

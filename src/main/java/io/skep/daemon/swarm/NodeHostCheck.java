@@ -44,7 +44,7 @@ final class NodeHostCheck implements HostCheck {
     refusal = reason;
   }
 
-  Optional<String> refusal() {
+  Optional<String> leaderRejection() {
     return refusal.map(NodeCondition::message);
   }
 }

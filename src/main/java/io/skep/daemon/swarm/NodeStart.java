@@ -31,19 +31,19 @@ final class NodeStart {
   private NodeStart() {}
 
   /** Starts a node from its stored state. A manager waits a limited time to catch up. */
-  static SwarmNode restore(SwarmState stored, NodeKeys nodeKeys, NodeDependencies daemon) {
+  static SwarmNode restore(SwarmState stored, NodeKeys nodeKeys, NodeDependencies dependencies) {
     SwarmState state =
-        stored.isManager() && !stored.member() ? ensureFreeRaftPort(stored, daemon) : stored;
+        stored.isManager() && !stored.member() ? ensureFreeRaftPort(stored, dependencies) : stored;
     SwarmNode swarmNode =
         new SwarmNode(
             state,
             nodeKeys,
-            daemon,
+            dependencies,
             // FOUND: founds a group if the log is new
             state.member() ? GroupConfig.Start.FOUND : GroupConfig.Start.JOIN);
     swarmNode.start();
     if (state.member()) {
-      Duration timeout = daemon.options().settings().leaderWait();
+      Duration timeout = dependencies.options().settings().leaderWait();
       swarmNode.manager().ifPresent(manager -> manager.awaitLeader(timeout));
     }
     return swarmNode;
@@ -53,11 +53,11 @@ final class NodeStart {
    * Picks another Raft port if the stored one is taken. A worker does not hold that port, and the
    * Raft group learns it only when the node joins.
    */
-  private static SwarmState ensureFreeRaftPort(SwarmState stored, NodeDependencies daemon) {
+  private static SwarmState ensureFreeRaftPort(SwarmState stored, NodeDependencies dependencies) {
     try {
       SwarmState state = ListenPorts.withFreeRaftPort(stored);
       if (!state.equals(stored)) {
-        state.write(daemon.directory());
+        state.write(dependencies.directory());
       }
       return state;
     } catch (IOException e) {
@@ -66,31 +66,31 @@ final class NodeStart {
   }
 
   /** Starts a node in a new role, after deleting the data that the role does not need. */
-  static SwarmNode startInRole(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon)
+  static SwarmNode startInRole(SwarmState state, NodeKeys nodeKeys, NodeDependencies dependencies)
       throws IOException {
     if (!state.member()) {
       // After a crash, a state with "member" but no journal would start a new Raft group.
-      state.withRole(NodeRole.WORKER, false).write(daemon.directory());
-      JournalLocation.delete(daemon.directory());
-      Directories.delete(OutputFiles.directory(daemon.directory()));
+      state.withRole(NodeRole.WORKER, false).write(dependencies.directory());
+      JournalLocation.delete(dependencies.directory());
+      Directories.delete(OutputFiles.directory(dependencies.directory()));
     }
     if (!state.isManager()) {
       nodeKeys.deleteShared();
     }
-    state.write(daemon.directory());
-    return restore(state, nodeKeys, daemon);
+    state.write(dependencies.directory());
+    return restore(state, nodeKeys, dependencies);
   }
 
   /** Creates a swarm. The state is written last, so that an interrupted attempt leaves no swarm. */
-  static SwarmNode createSwarm(SwarmInit request, Meta meta, NodeDependencies daemon)
+  static SwarmNode createSwarm(SwarmInit request, Meta meta, NodeDependencies dependencies)
       throws IOException, AdvertiseAddress.InvalidAddressException {
     SwarmState state =
         SwarmBootstrap.initialState(
-            request, daemon.options().defaultAdvertiseAddress(), daemon.directory());
-    NodeKeys nodeKeys = NodeKeys.empty(daemon.directory());
+            request, dependencies.options().defaultAdvertiseAddress(), dependencies.directory());
+    NodeKeys nodeKeys = NodeKeys.createEmpty(dependencies.directory());
     SwarmBootstrap swarmBootstrap =
-        new SwarmBootstrap(request, state, nodeKeys, daemon.options().containers(), meta);
-    SwarmNode swarmNode = new SwarmNode(state, nodeKeys, daemon, GroupConfig.Start.FOUND);
+        new SwarmBootstrap(request, state, nodeKeys, dependencies.options().taskEngine(), meta);
+    SwarmNode swarmNode = new SwarmNode(state, nodeKeys, dependencies, GroupConfig.Start.FOUND);
     try {
       ManagerSystem system = swarmNode.requireManager().system();
       system.awaitLeadership(BOOTSTRAP_TIMEOUT);

@@ -84,7 +84,7 @@ final class PendingJoin {
   void start(Consumer<JoinedNode> onAdmitted, Runnable onRefused) {
     JoinClient joinClient = new JoinClient(system, options.settings().control());
     JoinClient.Attempt<JoinedNode> started =
-        joinClient.start(nodeEnrollment.applicant(options.containers()), nodeEnrollment.managers());
+        joinClient.start(nodeEnrollment.joinData(options.taskEngine()), nodeEnrollment.managers());
     attempt = started;
     started
         .result()
@@ -127,7 +127,7 @@ final class PendingJoin {
         .start(
             () -> {
               while (!node.isReady() && !node.isClosed() && !done.isDone()) {
-                Optional<String> unreachableReason = node.roles().unreachableReason();
+                Optional<String> unreachableReason = node.roleChange().unreachableReason();
                 if (unreachableReason.isPresent() && System.nanoTime() < deadline) {
                   leave.accept(() -> done.completeExceptionally(refusal(unreachableReason.get())));
                   return;
@@ -151,14 +151,14 @@ final class PendingJoin {
     }
   }
 
-  Optional<String> obstacle() {
+  Optional<String> lastFailure() {
     return Optional.ofNullable(attempt).flatMap(JoinClient.Attempt::lastFailure);
   }
 
   LocalNodeStatus localStatus() {
     return new LocalNodeStatus(
         Optional.empty(),
-        nodeEnrollment.address(),
+        nodeEnrollment.advertisedHost(),
         "",
         nodeEnrollment.managers().stream()
             .map(each -> new LocalNodeStatus.Manager("", each))

@@ -85,7 +85,7 @@ final class RaftGroupJoin {
     Ready ready =
         new Ready(
             new AdvertiseAddress.HostPort(state.advertiseAddress(), state.raftPort()).toString(),
-            state.advertised(),
+            state.controlAddress(),
             Release.CURRENT.format()); // the newest storage format that it can read
     Taken response =
         requests.firstResponse(

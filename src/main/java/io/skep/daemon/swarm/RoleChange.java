@@ -29,7 +29,7 @@ final class RoleChange implements AutoCloseable {
   private final Supplier<Optional<SwarmManager>> manager;
   private final RaftGroupJoin groupJoin;
   private volatile boolean mustRejoin;
-  private volatile @Nullable ControlException refusal;
+  private volatile @Nullable ControlException lastJoinRefusal;
   private volatile @Nullable String portError;
   private final List<Thread> threads = new ArrayList<>();
   private boolean closed;
@@ -52,10 +52,10 @@ final class RoleChange implements AutoCloseable {
           groupJoin.joinInBackground(
               stateFile::current,
               () -> JournalOpener.joinBlocker(self.system(), context.settings().all()),
-              refused -> refusal = refused,
+              refused -> lastJoinRefusal = refused,
               () -> {
-                stateFile.update(current -> current.withRole(NodeRole.MANAGER, true));
-                refusal = null;
+                stateFile.changeOrWarn(current -> current.withRole(NodeRole.MANAGER, true));
+                lastJoinRefusal = null;
               }));
     }
     var _ = self.whenRemoved().thenRun(() -> awaitPromotion(rejoin));
@@ -63,7 +63,7 @@ final class RoleChange implements AutoCloseable {
 
   /** Whether this manager's Raft log omits it, as after a crash during its demotion. */
   private boolean isMissingFromGroup(SwarmManager self) {
-    var members = self.system().managers().members();
+    var members = self.system().raftGroup().members();
     String id = stateFile.current().nodeId().value();
     return !members.isEmpty() && members.stream().noneMatch(member -> member.id().equals(id));
   }
@@ -134,8 +134,8 @@ final class RoleChange implements AutoCloseable {
 
   /** Why the other managers cannot reach this new manager's address; empty if they can. */
   Optional<String> unreachableReason() {
-    return Optional.ofNullable(refusal)
-        .filter(last -> last.status() == ManagerPromotion.NOT_REACHED)
+    return Optional.ofNullable(lastJoinRefusal)
+        .filter(last -> last.status() == ManagerPromotion.MANAGER_UNREACHABLE)
         .map(Throwable::getMessage);
   }
 
@@ -144,8 +144,8 @@ final class RoleChange implements AutoCloseable {
     return Optional.ofNullable(portError).filter(_ -> needsRestart());
   }
 
-  @Nullable ControlException refusal() {
-    return refusal;
+  @Nullable ControlException lastJoinRefusal() {
+    return lastJoinRefusal;
   }
 
   @Override

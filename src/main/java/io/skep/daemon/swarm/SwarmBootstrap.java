@@ -65,10 +65,10 @@ public final class SwarmBootstrap {
         Objects.requireNonNullElseGet(
             request.identity(),
             () -> SwarmIdentity.create(state.clusterId().value(), meta.time(), random));
-    RootCa ca = identity.root(meta.time());
-    nodeKeys.createShared(random);
-    FirstNode.certify(request.spec(), state, nodeKeys, ca, meta, random);
-    SecretCipher secretCipher = nodeKeys.vault();
+    RootCa ca = identity.rootCa(meta.time());
+    nodeKeys.createManagerKeys(random);
+    FirstNode.issueCertificate(request.spec(), state, nodeKeys, ca, meta, random);
+    SecretCipher secretCipher = nodeKeys.vaultCipher();
     this.enableAutolock =
         request.autoLock()
             ? new UpdateSwarm(
@@ -76,7 +76,7 @@ public final class SwarmBootstrap {
                 1,
                 null,
                 null,
-                secretCipher.seal(UnlockKey.create(random).text()), // The unlock key.
+                secretCipher.encrypt(UnlockKey.create(random).text()), // The unlock key.
                 null)
             : null;
     this.state = state;
@@ -86,9 +86,9 @@ public final class SwarmBootstrap {
             state.clusterId(),
             request.spec(),
             ca.tlsInfo(),
-            secretCipher.seal(ca.key()),
-            secretCipher.seal(identity.workerToken()),
-            secretCipher.seal(identity.managerToken()),
+            secretCipher.encrypt(ca.key()),
+            secretCipher.encrypt(identity.workerToken()),
+            secretCipher.encrypt(identity.managerToken()),
             request.addressPools(),
             request.subnetSize(),
             request.dataPathPort());
@@ -105,7 +105,7 @@ public final class SwarmBootstrap {
                 .withRelease(Release.CURRENT)
                 .withRoutes(description.routes()),
             new NodeStatus(NodeState.READY, null, state.advertiseAddress()),
-            new ManagerStatus(true, Reachability.REACHABLE, state.advertised()));
+            new ManagerStatus(true, Reachability.REACHABLE, state.controlAddress()));
   }
 
   /**
@@ -118,14 +118,14 @@ public final class SwarmBootstrap {
     AdvertiseAddress.HostPort listen =
         new AdvertiseAddress.HostPort(request.listenHost(), request.listenPort());
     AdvertiseAddress.HostPort advertise =
-        AdvertiseAddress.advertise(request.advertiseHost(), defaultAdvertise, listen);
+        AdvertiseAddress.choose(request.advertiseHost(), defaultAdvertise, listen);
     int port = request.advertiseHost() == null ? listen.port() : request.advertisePort();
     Files.createDirectories(directory);
     new OwnAddress(directory)
         .recordSources(
             AddressSources.of(request.interfaces(), request.advertiseHost(), defaultAdvertise));
     SwarmIdentity identity = request.identity();
-    return FirstNode.state(
+    return FirstNode.initialState(
         new ClusterId(identity == null ? new IdSource(new SecureRandom()).next() : identity.id()),
         listen,
         new AdvertiseAddress.HostPort(advertise.host(), port),

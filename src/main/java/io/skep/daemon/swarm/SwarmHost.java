@@ -5,10 +5,10 @@ import io.skep.agent.engine.EngineException;
 import io.skep.agent.host.ApiSockets;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.gate.ActiveSwarm;
+import io.skep.api.gate.AddressChange;
 import io.skep.api.gate.ContainerAttachments;
 import io.skep.api.gate.LocalNodeState;
 import io.skep.api.gate.LocalNodeStatus;
-import io.skep.api.gate.NodeMove;
 import io.skep.api.gate.SwarmInit;
 import io.skep.api.gate.SwarmJoin;
 import io.skep.api.gate.SwarmLifecycle;
@@ -19,8 +19,8 @@ import io.skep.daemon.manager.SwarmManager;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.diagnosis.health.BackupWatch;
 import io.skep.diagnosis.health.ExaminedNode;
-import io.skep.external.registry.LoginSettings;
 import io.skep.external.registry.NodeLogins;
+import io.skep.external.registry.RegistryLoginSettings;
 import io.skep.leader.Duties;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
@@ -54,12 +54,12 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmHost.class);
 
   private final DaemonOptions options;
-  private final DataDirectory data;
+  private final DataDirectory dataDir;
   private final InstantSource clock;
   private final SwarmJoiner swarmJoiner;
   private final ExecutorService operations =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("swarm-change").factory());
-  private final CompletableFuture<Void> settled = new CompletableFuture<>();
+  private final CompletableFuture<Void> membershipKnown = new CompletableFuture<>();
   private final SwarmListeners swarmListeners = new SwarmListeners();
   private final NodeImages images;
   private final NodeLogins logins;
@@ -76,17 +76,17 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   /** Creates the host without starting anything. Join requests use the given actor system. */
   public SwarmHost(
-      DaemonOptions options, DataDirectory data, InstantSource clock, ActorSystem<?> system) {
+      DaemonOptions options, DataDirectory dataDir, InstantSource clock, ActorSystem<?> system) {
     this.options = options;
-    this.data = data;
+    this.dataDir = dataDir;
     this.clock = clock;
-    this.images = new NodeImages(options.containers().images(), options.dataDir(), clock);
-    this.logins = new NodeLogins(LoginSettings.of(options.settings().all()));
+    this.images = new NodeImages(options.taskEngine().images(), options.dataDir(), clock);
+    this.logins = new NodeLogins(RegistryLoginSettings.of(options.settings().all()));
     this.backups = BackupWatch.ofHost(options.dataDir(), options.settings().all(), clock);
     this.swarmJoiner =
         new SwarmJoiner(
             options,
-            data,
+            dataDir,
             system,
             new SwarmJoiner.SwarmOperations(
                 this::requireNotInSwarm,
@@ -98,8 +98,8 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   /** The storage format version of the release whose default behavior the swarm uses. */
   @Override
-  public int defaults() {
-    return snapshot().defaults(data.swarm());
+  public int defaultsVersion() {
+    return snapshot().defaults(dataDir.swarmDir());
   }
 
   public BackupWatch backups() {
@@ -122,7 +122,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   /** The leases that show the leader whether the client of a {@code skep run} task is alive. */
-  public Leases leases() {
+  public Leases runLeases() {
     return leaderDependencies.leases();
   }
 
@@ -148,7 +148,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private NodeDependencies nodeDependencies() {
     return new NodeDependencies(
         options,
-        data.swarm(),
+        dataDir.swarmDir(),
         clock,
         Objects.requireNonNull(api, "setForwardedApi was not called"),
         leaderDependencies,
@@ -169,20 +169,20 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   public void restore() {
     HostNameLookup.start();
     try {
-      Optional<SwarmState> saved = SwarmState.read(data.swarm());
-      if (SwarmLeave.resume(data, nodeDependencies())) {
+      Optional<SwarmState> saved = SwarmState.read(dataDir.swarmDir());
+      if (SwarmLeave.resume(dataDir, nodeDependencies())) {
         LOG.info("completed an interrupted leave");
       } else if (saved.isEmpty()) {
-        data.dropUnfinishedSwarm();
-      } else if (NodeKeys.isLocked(data.swarm())) {
-        locked = new LockedSwarm(saved.get(), data.swarm());
+        dataDir.dropUnfinishedSwarm();
+      } else if (NodeKeys.isLocked(dataDir.swarmDir())) {
+        locked = new LockedSwarm(saved.get(), dataDir.swarmDir());
       } else {
-        resume(saved.get(), NodeKeys.open(data.swarm()));
+        resume(saved.get(), NodeKeys.open(dataDir.swarmDir()));
       }
     } catch (IOException e) {
       throw new StartupException("data directory " + options.dataDir() + ": " + e, e);
     }
-    settled.complete(null);
+    membershipKnown.complete(null);
   }
 
   private void resume(SwarmState state, NodeKeys nodeKeys) {
@@ -201,22 +201,22 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public CompletionStage<Void> membershipKnown() {
-    return settled.minimalCompletionStage();
+    return membershipKnown.minimalCompletionStage();
   }
 
   /** The running node; empty outside a swarm, and while it is locked or restarting. */
-  public Optional<SwarmNode> membership() {
+  public Optional<SwarmNode> runningNode() {
     return Optional.ofNullable(swarmNode);
   }
 
   /** Whether this node is in no swarm and is not joining one, and has not tried to create one. */
-  public boolean isPristine() {
+  public boolean hasNoSwarmYet() {
     return !hasTriedInit && state() == LocalNodeState.INACTIVE;
   }
 
   /** This node as the health checks see it; empty outside a swarm. */
-  public Optional<ExaminedNode> examined() {
-    return membership().map(SwarmNode::examined);
+  public Optional<ExaminedNode> forHealthChecks() {
+    return runningNode().map(SwarmNode::forHealthChecks);
   }
 
   /** This node's ID while it is in a swarm, even a locked one. */
@@ -241,43 +241,43 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public Optional<ActiveSwarm> manager() {
-    return membership().flatMap(SwarmNode::active);
+  public Optional<ActiveSwarm> activeSwarm() {
+    return runningNode().flatMap(SwarmNode::activeSwarm);
   }
 
   @Override
-  public boolean isReopening() {
+  public boolean isRestarting() {
     return restartingState != null;
   }
 
   @Override
-  public CompletionStage<Void> makeRoom() {
-    return membership()
+  public CompletionStage<Void> releaseDiskReserve() {
+    return runningNode()
         .flatMap(SwarmNode::manager)
-        .map(self -> self.system().journal().releaseReserve())
-        .orElseGet(SwarmLifecycle.super::makeRoom);
+        .map(self -> self.system().journal().releaseDiskReserve())
+        .orElseGet(SwarmLifecycle.super::releaseDiskReserve);
   }
 
   /** The record of the local volumes that this host should have; read from disk if no node runs. */
-  public ExpectedVolumeStore data() {
-    return membership()
-        .map(SwarmNode::data)
-        .orElseGet(() -> new ExpectedVolumeStore(options.containers(), data.swarm()));
+  public ExpectedVolumeStore expectedVolumes() {
+    return runningNode()
+        .map(SwarmNode::expectedVolumes)
+        .orElseGet(() -> new ExpectedVolumeStore(options.taskEngine(), dataDir.swarmDir()));
   }
 
   @Override
   public Optional<ContainerAttachments> attachments() {
-    return membership().map(SwarmNode::attachments);
+    return runningNode().map(SwarmNode::attachments);
   }
 
   @Override
   public void addListener(Consumer<ActiveSwarm> listener) {
-    swarmListeners.listen(listener);
+    swarmListeners.add(listener);
   }
 
   @Override
   public void removeListener(Consumer<ActiveSwarm> listener) {
-    swarmListeners.unlisten(listener);
+    swarmListeners.remove(listener);
   }
 
   @Override
@@ -292,14 +292,14 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   private void requireNotInSwarm() {
     snapshot().requireNotInSwarm();
-    SwarmLeave.requireFinished(data, nodeDependencies());
+    SwarmLeave.requireFinished(dataDir, nodeDependencies());
   }
 
   private NodeId createSwarm(SwarmInit request, Meta meta) {
     requireNotInSwarm();
     hasTriedInit = true;
     try {
-      data.dropUnfinishedSwarm();
+      dataDir.dropUnfinishedSwarm();
       SwarmNode created = NodeStart.createSwarm(request, meta, nodeDependencies());
       activate(created);
       SwarmState state = created.state();
@@ -357,7 +357,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   private void retryStart(NodeKeys nodeKeys) {
     try {
       if (restartingState != null) {
-        SwarmState.read(data.swarm()).ifPresent(saved -> resume(saved, nodeKeys));
+        SwarmState.read(dataDir.swarmDir()).ifPresent(saved -> resume(saved, nodeKeys));
         restartingState = null;
       }
     } catch (RuntimeException e) {
@@ -382,18 +382,18 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> move(NodeMove request, Meta meta) {
-    return CompletableFuture.runAsync(() -> move(request), operations);
+  public CompletionStage<Void> changeAddresses(AddressChange request, Meta meta) {
+    return CompletableFuture.runAsync(() -> changeAddresses(request), operations);
   }
 
-  private void move(NodeMove request) {
+  private void changeAddresses(AddressChange request) {
     SwarmNode node = swarmNode;
     if (node == null) {
       throw new ApiException(
           503, locked == null ? LocalNodeStatus.NOT_IN_SWARM_ERROR : LocalNodeStatus.LOCKED_ERROR);
     }
     try {
-      if (node.address().move(request)) {
+      if (node.address().changeAddresses(request)) {
         restart(node);
       }
     } catch (AdvertiseAddress.InvalidAddressException invalid) {
@@ -408,7 +408,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public boolean mayRejoin() {
-    return membership().filter(node -> !node.credentials().isValidAt(clock.instant())).isPresent();
+    return runningNode().filter(node -> !node.credentials().isValidAt(clock.instant())).isPresent();
   }
 
   @Override
@@ -424,17 +424,17 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   @Override
   public Optional<String> joinProblem() {
-    return swarmJoiner.obstacle();
+    return swarmJoiner.lastFailure();
   }
 
   /** Changes the node's role to that in its certificate. */
   private void applyRoleChange() {
     SwarmNode node = swarmNode;
-    if (node == null || !node.roles().needsRestart()) {
+    if (node == null || !node.roleChange().needsRestart()) {
       return;
     }
     try {
-      SwarmState next = node.roles().prepare(node.nodeSystem().actors());
+      SwarmState next = node.roleChange().prepare(node.nodeSystem().actors());
       replace(node, () -> NodeStart.startInRole(next, node.context().keys(), nodeDependencies()));
       LOG.info("node {} is a {} now", next.nodeId(), next.role());
     } catch (InterruptedException e) {
@@ -482,7 +482,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     swarmNode = null;
     locked = null;
     restartingState = null;
-    SwarmLeave.leave(state, node, data, nodeDependencies());
+    SwarmLeave.leave(state, node, dataDir, nodeDependencies());
     LOG.info("left swarm {}", state.clusterId());
   }
 
@@ -491,6 +491,6 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     operations.shutdown();
     swarmJoiner.cancel();
     operations.close();
-    membership().ifPresent(SwarmNode::close);
+    runningNode().ifPresent(SwarmNode::close);
   }
 }

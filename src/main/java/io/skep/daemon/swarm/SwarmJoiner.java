@@ -71,8 +71,8 @@ final class SwarmJoiner {
     return Optional.ofNullable(pending).filter(PendingJoin::isAdmitted).isPresent();
   }
 
-  Optional<String> obstacle() {
-    return Optional.ofNullable(pending).flatMap(PendingJoin::obstacle);
+  Optional<String> lastFailure() {
+    return Optional.ofNullable(pending).flatMap(PendingJoin::lastFailure);
   }
 
   /** Cancels the join; returns whether there was one. */

@@ -91,13 +91,13 @@ final class SwarmLeave {
       DataDirectory data,
       NodeDependencies dependencies) {
     try {
-      state.markLeft(data.swarm());
+      state.markLeaving(data.swarmDir());
       if (node != null) {
         try (node) {
           removeContainers(
               node.context().agent(),
               node.nodeSystem().actors(),
-              dependencies.options().containers()::describe);
+              dependencies.options().taskEngine()::describe);
         }
       } else {
         removeContainersOffline(state, dependencies);
@@ -110,7 +110,7 @@ final class SwarmLeave {
 
   /** Completes a leave that was interrupted; returns whether there was one. */
   static boolean resume(DataDirectory data, NodeDependencies dependencies) throws IOException {
-    Optional<SwarmState> left = SwarmState.readLeft(data.swarm());
+    Optional<SwarmState> left = SwarmState.readLeaving(data.swarmDir());
     if (left.isPresent()) {
       removeContainersOffline(left.get(), dependencies);
       data.archiveLeftSwarm(left.get().clusterId().value(), dependencies.clock().instant());
@@ -121,8 +121,8 @@ final class SwarmLeave {
   /** Like {@link #resume}, but fails with a 503 for the client of an init or join. */
   static void requireFinished(DataDirectory data, NodeDependencies dependencies) {
     try {
-      if (SwarmState.readLeft(data.swarm()).isPresent()) {
-        var _ = dependencies.options().containers().describe(); // Throws if the engine is down.
+      if (SwarmState.readLeaving(data.swarmDir()).isPresent()) {
+        var _ = dependencies.options().taskEngine().describe(); // Throws if the engine is down.
         resume(data, dependencies);
       }
     } catch (EngineException | IOException | StartupException e) {
@@ -135,10 +135,10 @@ final class SwarmLeave {
   private static void removeContainersOffline(SwarmState state, NodeDependencies dependencies) {
     Settings settings = dependencies.options().settings();
     try (ContainerNetworks networks =
-            NodeNetworks.start(state.nodeId(), dependencies.options().containers());
+            NodeNetworks.start(state.nodeId(), dependencies.options().taskEngine());
         NodeSystem node =
             new NodeSystem(
-                JournalLocation.config(
+                JournalLocation.actorSystemConfig(
                     state.withRole(NodeRole.WORKER, false),
                     dependencies.directory(),
                     settings.all()),
@@ -149,16 +149,16 @@ final class SwarmLeave {
                   new AgentParts(
                       state.nodeId(),
                       settings.agent(),
-                      dependencies.options().containers(),
+                      dependencies.options().taskEngine(),
                       networks,
                       dependencies.sockets(),
                       new UsageSampler(
                           UsageSettings.OFF,
-                          dependencies.options().containers()::usage,
+                          dependencies.options().taskEngine()::usage,
                           dependencies.clock()),
                       new NodeVolumes(
                           VolumeDrivers.NONE,
-                          dependencies.options().containers(),
+                          dependencies.options().taskEngine(),
                           dependencies.clock()),
                       NodeTransfers.none(),
                       null,

@@ -9,15 +9,15 @@ import java.util.function.Consumer;
 final class SwarmListeners {
   private final List<Consumer<ActiveSwarm>> listeners = new CopyOnWriteArrayList<>();
 
-  void listen(Consumer<ActiveSwarm> listener) {
+  void add(Consumer<ActiveSwarm> listener) {
     listeners.add(listener);
   }
 
-  void unlisten(Consumer<ActiveSwarm> listener) {
+  void remove(Consumer<ActiveSwarm> listener) {
     listeners.remove(listener);
   }
 
   void notifyIfManager(SwarmNode node) {
-    node.active().ifPresent(swarm -> listeners.forEach(each -> each.accept(swarm)));
+    node.activeSwarm().ifPresent(swarm -> listeners.forEach(each -> each.accept(swarm)));
   }
 }

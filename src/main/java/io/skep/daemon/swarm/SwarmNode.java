@@ -35,7 +35,7 @@ import io.skep.node.SwarmState;
 import io.skep.node.SwarmStateFile;
 import io.skep.protocol.AgentMessage;
 import io.skep.raft.GroupConfig;
-import io.skep.timer.SteadyClock;
+import io.skep.timer.MonotonicClock;
 import io.skep.transport.ControlClient;
 import io.skep.transport.Relay;
 import java.util.List;
@@ -55,9 +55,10 @@ public final class SwarmNode implements AutoCloseable {
   private final EngineCalls calls;
   private final ContainerNetworks networks;
   private final NodeVolumes volumes;
-  private final ExpectedVolumeStore data;
+  private final ExpectedVolumeStore expectedVolumes;
   private final NodeEngine nodeEngine;
-  private final NodeHostCheck hostCheck = new NodeHostCheck(this::hostConditions, this::examined);
+  private final NodeHostCheck hostCheck =
+      new NodeHostCheck(this::hostConditions, this::forHealthChecks);
   private final NodeContext context;
   private final CompletableFuture<Void> registered;
   private final NodeDependencies daemon;
@@ -77,13 +78,13 @@ public final class SwarmNode implements AutoCloseable {
     this.stateFile = new SwarmStateFile(state, daemon.directory());
     this.address = new NodeAddress(daemon.directory(), stateFile);
     Settings settings = daemon.options().settings();
-    Engine engine = daemon.options().containers();
+    Engine engine = daemon.options().taskEngine();
     this.calls = new EngineCalls(settings.agent().maxCalls(), settings.agent().maxLongCalls());
     this.nodeSystem =
         new NodeSystem(
             state.isManager()
                 ? NodeSystem.managerConfig(
-                    JournalLocation.config(state, daemon.directory(), settings.all()))
+                    JournalLocation.actorSystemConfig(state, daemon.directory(), settings.all()))
                 : NodeSystem.workerConfig(settings.all()),
             settings.stopTimeout());
     this.registered = new CompletableFuture<>();
@@ -93,12 +94,12 @@ public final class SwarmNode implements AutoCloseable {
       this.nodeEngine =
           new NodeEngine(engine, credentials, state, networks, daemon.images(), daemon.logins());
       this.volumes =
-          new NodeVolumes(daemon.options().volumeDrivers(), nodeEngine, new SteadyClock());
+          new NodeVolumes(daemon.options().volumeDrivers(), nodeEngine, new MonotonicClock());
       ControlClient client =
           ControlClient.of(nodeSystem.actors(), credentials, peer -> true, settings.control());
       Relay relay = new Relay();
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.directory().resolve("moves"));
-      this.data = moves.data();
+      this.expectedVolumes = moves.expectedVolumes();
       // Carriers send volumes and images to other nodes.
       List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(nodeEngine, daemon.images()));
       ActorRef<AgentMessage> agent =
@@ -152,7 +153,7 @@ public final class SwarmNode implements AutoCloseable {
       if (manager != null) {
         format.changed(manager.system().view().addListener(format), List.of());
       }
-      credentials.onReplace(() -> daemon.onRenewed().accept(credentials.identity().role()));
+      credentials.onReplace(() -> daemon.onCertRenewed().accept(credentials.identity().role()));
     } catch (RuntimeException e) {
       nodeSystem.close();
       calls.close();
@@ -169,7 +170,7 @@ public final class SwarmNode implements AutoCloseable {
     address.start(context.client(), connections, manager == null ? null : manager.system());
     gossip.start(context, manager == null ? peer -> true : manager.nodeAuthorizer(), this::isReady);
     if (manager != null) {
-      roles.start(manager, () -> daemon.onRenewed().accept(NodeRole.MANAGER));
+      roles.start(manager, () -> daemon.onCertRenewed().accept(NodeRole.MANAGER));
     }
   }
 
@@ -180,11 +181,11 @@ public final class SwarmNode implements AutoCloseable {
   /** Whether the managers have registered this node and, on a manager, its own state shows it. */
   boolean isReady() {
     return manager == null
-        ? connections.lastReceived().leader() != null
+        ? connections.knownManagers().leader() != null
         : state().member() && manager.isManager(state().nodeId());
   }
 
-  RoleChange roles() {
+  RoleChange roleChange() {
     return roles;
   }
 
@@ -213,26 +214,26 @@ public final class SwarmNode implements AutoCloseable {
     return networks.repairCount();
   }
 
-  ExpectedVolumeStore data() {
-    return data;
+  ExpectedVolumeStore expectedVolumes() {
+    return expectedVolumes;
   }
 
   NodeAttachments attachments() {
     return attachments;
   }
 
-  int defaults() {
-    return connections.defaults();
+  int defaultsVersion() {
+    return connections.defaultsVersion();
   }
 
-  ExaminedNode examined() {
+  ExaminedNode forHealthChecks() {
     return new NodeHealth(this, daemon, nodeEngine, volumes, networks, connections);
   }
 
   /** Empty until {@link #start}, because the agent already runs during construction. */
   private List<NodeCondition> hostConditions() {
     return registered.isDone()
-        ? HostConditions.of(examined(), daemon.clock().instant())
+        ? HostConditions.of(forHealthChecks(), daemon.clock().instant())
         : List.of();
   }
 
@@ -253,18 +254,18 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** The swarm's data and commands for the API; empty on workers and until loaded. */
-  Optional<ActiveSwarm> active() {
-    return manager().filter(self -> self.system().hasSwarmObject()).map(SwarmManager::active);
+  Optional<ActiveSwarm> activeSwarm() {
+    return manager().filter(self -> self.system().hasLoadedSwarm()).map(SwarmManager::activeSwarm);
   }
 
   LocalNodeStatus localStatus() {
-    String connectionError = hostCheck.refusal().orElseGet(connections::errorMessage);
+    String connectionError = hostCheck.leaderRejection().orElseGet(connections::errorMessage);
     return new DockerInfoStatus(
             state(),
             manager,
-            connections.lastReceived().ids(),
+            connections.knownManagers().ids(),
             connectionError,
-            roles.refusal(),
+            roles.lastJoinRefusal(),
             address)
         .status();
   }

@@ -17,15 +17,15 @@ public final class CassandraChecks {
   /** Adds the risks that were last seen to a node's other warnings; does not block. */
   public static List<String> warnings(Optional<SwarmJournal> journal, List<String> others) {
     Stream<String> risks =
-        journal.flatMap(CassandraChecks::watch).stream()
-            .flatMap(watch -> watch.knownRisks().stream())
+        journal.flatMap(CassandraChecks::riskMonitor).stream()
+            .flatMap(monitor -> monitor.knownRisks().stream())
             .map(ClusterRisk::message);
     return Stream.concat(others.stream(), risks).toList();
   }
 
   /** Queries the Cassandra cluster; returns no checks for the built-in journal. */
   static List<Check> of(SwarmJournal journal) {
-    return watch(journal).map(watch -> of(watch.check())).orElse(List.of());
+    return riskMonitor(journal).map(monitor -> of(monitor.check())).orElse(List.of());
   }
 
   private static List<Check> of(Optional<List<ClusterRisk>> risks) {
@@ -37,7 +37,7 @@ public final class CassandraChecks {
         : risks.get().stream().map(risk -> Check.warning(NAME, risk.message())).toList();
   }
 
-  private static Optional<ClusterRiskMonitor> watch(SwarmJournal journal) {
+  private static Optional<ClusterRiskMonitor> riskMonitor(SwarmJournal journal) {
     return Optional.of(journal)
         .filter(CassandraJournal.class::isInstance)
         .map(cassandra -> ((CassandraJournal) cassandra).riskMonitor());

@@ -28,7 +28,7 @@ final class DataChecks {
                     Check.warning(
                         "data",
                         "%s. See \"skep why %s\"."
-                            .formatted(fault.reason(), fault.user().service()))));
+                            .formatted(fault.reason(), fault.slotUse().service()))));
     List<String> atRisk =
         names.stream()
             .filter(

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
  * yet, but need an operator. "Duties" are the leader's control loops. The executor must allow
  * blocking.
  */
-public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
+public record Doctor(List<String> settingsWarnings, Path dataDir, Executor executor) {
 
   /** Queries the Docker engine; blocks. */
   public interface EngineSource {
@@ -48,7 +48,7 @@ public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
                 message.equals(ComponentHealth.OK)
                     ? checkHealthyComponent(name, membership, engine, node)
                     : Check.error(name, message)));
-    warnings.forEach(message -> checks.add(Check.warning("settings", message)));
+    settingsWarnings.forEach(message -> checks.add(Check.warning("settings", message)));
     checks.add(HostChecks.kernel(node));
     if (!components.containsKey("disk")) {
       checks.add(HostChecks.disk("disk", dataDir));
@@ -63,7 +63,7 @@ public record Doctor(List<String> warnings, Path dataDir, Executor executor) {
   public Optional<Check> checkLogGrowth(
       Optional<? extends ExaminedNode> node, boolean mayNameServices) {
     return node.flatMap(ExaminedNode::asManager)
-        .map(manager -> LogChecks.growth(manager.diskForecast().get(), mayNameServices));
+        .map(manager -> LogChecks.checkGrowth(manager.diskForecast().get(), mayNameServices));
   }
 
   private List<Check> swarmChecks(ExaminedNode node) throws InterruptedException {

@@ -16,11 +16,11 @@ final class LogChecks {
 
   private LogChecks() {}
 
-  static Check growth(DiskForecast outlook, boolean mayNameServices) {
-    LogGrowth growth = outlook.growth();
+  static Check checkGrowth(DiskForecast forecast, boolean mayNameServices) {
+    LogGrowth growth = forecast.growth();
     String size =
-        outlook.logBytes().isPresent()
-            ? "The log has " + Sizes.text(outlook.logBytes().getAsLong()) + ", and"
+        forecast.logBytes().isPresent()
+            ? "The log has " + Sizes.text(forecast.logBytes().getAsLong()) + ", and"
             : "The log in Cassandra";
     if (growth.eventsPerSecond() == 0) {
       return Check.ok("log", size + " has not grown in the last hour.");
@@ -41,14 +41,14 @@ final class LogChecks {
                     "; service %s writes %d %% of that"
                         .formatted(top.service(), Math.round(100 * top.share())))
             .orElse("");
-    Duration untilFull = outlook.timeUntilFull().orElse(null);
+    Duration untilFull = forecast.timeUntilFull().orElse(null);
     if (untilFull == null) {
       return Check.ok(
           "log",
           rate
               + writer
               + "."
-              + outlook
+              + forecast
                   .sizeLimit()
                   .map(limit -> " Above " + Sizes.text(limit) + ", events are due for the archive.")
                   .orElse(""));

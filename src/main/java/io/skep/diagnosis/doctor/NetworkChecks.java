@@ -34,7 +34,7 @@ final class NetworkChecks {
     List<Check> checks = new ArrayList<>();
     report.faults().forEach(each -> checks.add(Check.error("network", describe(each))));
     report.unchecked().forEach(each -> checks.add(Check.warning("network", describe(each))));
-    report.oldLayout().forEach(each -> checks.add(Check.warning("layout", describe(each))));
+    report.hostGateways().forEach(each -> checks.add(Check.warning("layout", describe(each))));
     return checks;
   }
 

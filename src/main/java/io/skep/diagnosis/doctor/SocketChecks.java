@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
 import io.skep.model.socket.EngineSocketMounts;
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +14,7 @@ public record SocketChecks(List<String> engineSocketPaths) {
   public record Container(String name, Map<String, String> labels, List<String> mountSources) {}
 
   /** Returns a warning that names such containers; empty if there are none. */
-  public Optional<Check> of(List<Container> running) {
+  public Optional<Check> checkMounts(List<Container> running) {
     List<String> names =
         running.stream()
             .filter(
@@ -35,7 +35,7 @@ public record SocketChecks(List<String> engineSocketPaths) {
                 + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "")
                 + ". Create them again through Skep with a mount of /var/run/docker.sock, or run"
                 + " \"skep docker-socket enable\". Give those that need only the engine the label "
-                + SocketLabels.SOCKET
+                + DockerSocketLabels.SOCKET
                 + "=engine."));
   }
 }

@@ -59,7 +59,7 @@ final class SwarmChecks {
                 String message =
                     "%s on %s: %s".formatted(each.summary(), names.apply(id), each.message());
                 checks.add(
-                    each.blocks(true) // true: as for a task that uses networks
+                    each.blocksTasks(true) // true: as for a task that uses networks
                         ? Check.error("nodes", message)
                         : Check.warning("nodes", message));
               }
@@ -121,8 +121,9 @@ final class SwarmChecks {
             Check.warning(
                 "defaults",
                 "The swarm keeps the defaults of Skep %s, which protect data less: \"skep upgrade defaults\" shows and adopts newer ones."
-                    .formatted(Release.oldestWith(view.defaults()).version())))
-        .filter(_ -> view.allows(Feature.ADOPTED_DEFAULTS) && !view.has(Default.ONE_WRITER));
+                    .formatted(Release.oldestWithFormat(view.defaultsVersion()).version())))
+        .filter(
+            _ -> view.supports(Feature.ADOPTED_DEFAULTS) && !view.hasAdopted(Default.ONE_WRITER));
   }
 
   static Check versions(UpgradeStatus upgrade) {

@@ -4,9 +4,9 @@ import io.skep.audit.history.DisplayNames;
 import io.skep.entity.service.Service;
 import io.skep.model.Feature;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.Schedule;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.container.ContainerSpec;
 import io.skep.state.SwarmView;
@@ -30,7 +30,7 @@ final class UpgradeChecks {
         services(view).flatMap(service -> ambiguousSchedule(service).stream());
     return Stream.concat(
             schedules,
-            view.allows(Feature.AUTOMATIC_UPDATES) ? Stream.empty() : behaviorChanges(view))
+            view.supports(Feature.AUTOMATIC_UPDATES) ? Stream.empty() : behaviorChanges(view))
         .toList();
   }
 
@@ -57,7 +57,7 @@ final class UpgradeChecks {
             .map(new DisplayNames(view).nodeNamer());
     return Stream.of(
             warnIfAny(
-                names(view, service -> Schedule.isRequested(service.spec())),
+                names(view, service -> Schedule.isSetOn(service.spec())),
                 "an update without a change no longer runs %s; use \"docker service update --force\"."),
             warnIfAny(
                 drainedSlowly,
@@ -76,7 +76,7 @@ final class UpgradeChecks {
             warnIfAny(
                 names(view, UpgradeChecks::getsSwarmSocket),
                 "docker.sock in new tasks of %s is the swarm's API, unless they have the label "
-                    + SocketLabels.SOCKET
+                    + DockerSocketLabels.SOCKET
                     + "=engine."),
             warnIfAny(
                 Stream.of("skep backup"),
@@ -85,7 +85,7 @@ final class UpgradeChecks {
   }
 
   private static boolean getsSwarmSocket(Service service) {
-    return !SocketLabels.of(service.spec()).engine()
+    return !DockerSocketLabels.of(service.spec()).engine()
         && Optional.ofNullable(service.spec().taskTemplate())
             .map(TaskSpec::containerSpec)
             .map(ContainerSpec::mounts)

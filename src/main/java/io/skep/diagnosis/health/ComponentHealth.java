@@ -93,12 +93,14 @@ public final class ComponentHealth {
   private static String journal(ExaminedManager manager) {
     return manager
         .journal()
-        .unavailable()
+        .whyUnavailable()
         .map(why -> "This manager cannot write the swarm's events: " + why.getMessage())
         .or(
             () ->
-                manager.viewError().map(why -> "This manager has stopped reading its log: " + why))
-        .or(() -> ManagerProblems.ofWrites(manager.journal().oldestWriteAge()))
+                manager
+                    .logReadError()
+                    .map(why -> "This manager has stopped reading its log: " + why))
+        .or(() -> ManagerProblems.ofStuckWrites(manager.journal().oldestWriteAge()))
         .orElse(OK);
   }
 

@@ -26,7 +26,7 @@ public record DiskForecast(
             .flatMap(_ -> retention.age())
             .map(age -> (long) (growth.bytesPerSecond() * age.toSeconds()))
             .stream();
-    return Stream.concat(retention.liveBytes().stream(), byAge)
+    return Stream.concat(retention.archiveThreshold().stream(), byAge)
         .filter(
             limit ->
                 logBytes.isPresent()

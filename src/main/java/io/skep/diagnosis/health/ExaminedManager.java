@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 /**
  * A snapshot of a manager for health checks.
  *
- * @param viewError why its view (its copy of the swarm state) has stopped following the event log
+ * @param logReadError why its view (its copy of the swarm state) has stopped following the event
+ *     log
  * @param signingError why it does not sign its event log
  * @param replayMismatch how its view differs from a replay of its log
  * @param elections detects frequent leader elections
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 public record ExaminedManager(
     SwarmView view,
     SwarmJournal journal,
-    Optional<String> viewError,
+    Optional<String> logReadError,
     Optional<String> signingError,
     Optional<String> replayMismatch,
     Elections elections,

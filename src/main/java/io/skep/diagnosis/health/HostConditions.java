@@ -20,14 +20,14 @@ public final class HostConditions {
   public static List<NodeCondition> of(ExaminedNode node, Instant now) {
     Stream<NodeCondition> ofHost =
         Stream.of(
-                disks(node.dataDirectory(), node.engineDirectories()),
+                diskProblem(node.dataDirectory(), node.engineDirectories()),
                 node.addressProblem().map(NodeCondition.Type.ADDRESS_CHANGED::withMessage),
                 node.networkFailure().map(HostConditions::networkUnavailable),
-                node.asManager().flatMap(HostConditions::diverged),
+                node.asManager().flatMap(HostConditions::journalDiverged),
                 CertificateHealth.message(node, now)
                     .map(NodeCondition.Type.CERTIFICATE_INVALID::withMessage),
-                clock(node),
-                drivers(node.driverErrors()),
+                clockSkew(node),
+                driverFailure(node.driverErrors()),
                 node.missingNetworkSupport().map(HostConditions::networkUnsupported),
                 node.promotionBlocker().map(NodeCondition.Type.PROMOTION_BLOCKED::withMessage),
                 node.backups().overdueCondition(now))
@@ -35,7 +35,8 @@ public final class HostConditions {
     return Stream.concat(ofHost, node.packetLoss().stream()).toList();
   }
 
-  private static Optional<NodeCondition> disks(Path dataDirectory, List<Path> engineDirectories) {
+  private static Optional<NodeCondition> diskProblem(
+      Path dataDirectory, List<Path> engineDirectories) {
     return DiskConditions.ofDataDirectory(dataDirectory)
         .or(
             () ->
@@ -45,10 +46,10 @@ public final class HostConditions {
                     .findFirst());
   }
 
-  private static Optional<NodeCondition> diverged(ExaminedManager manager) {
+  private static Optional<NodeCondition> journalDiverged(ExaminedManager manager) {
     return manager
         .journal()
-        .unavailable()
+        .whyUnavailable()
         .filter(why -> why.reason() == JournalUnavailableException.Reason.DIVERGED)
         .map(
             why ->
@@ -67,14 +68,14 @@ public final class HostConditions {
             .formatted(why));
   }
 
-  private static Optional<NodeCondition> clock(ExaminedNode node) {
+  private static Optional<NodeCondition> clockSkew(ExaminedNode node) {
     return node.wrongClocks().stream()
         .filter(each -> each.node().equals(node.state().nodeId()))
         .findFirst()
         .map(own -> NodeCondition.Type.CLOCK_WRONG.withMessage(WrongClocks.warning(own)));
   }
 
-  private static Optional<NodeCondition> drivers(List<String> errors) {
+  private static Optional<NodeCondition> driverFailure(List<String> errors) {
     return errors.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -52,7 +52,7 @@ public final class HostRemedies {
   }
 
   /** Returns the command for a component of this node that is not ok. */
-  public static String ofComponent(String name, String message) {
+  public static String suggestedCommand(String name, String message) {
     return switch (name) {
       case "engine" ->
           message.contains("restart it")

@@ -26,7 +26,7 @@ public final class ManagerProblems {
 
   private ManagerProblems() {}
 
-  public static Optional<String> ofWrites(Duration oldestWriteAge) {
+  public static Optional<String> ofStuckWrites(Duration oldestWriteAge) {
     return oldestWriteAge.compareTo(STUCK_WRITE_THRESHOLD) < 0
         ? Optional.empty()
         : Optional.of(
@@ -43,7 +43,7 @@ public final class ManagerProblems {
         .forEach(
             (id, entry) -> {
               Service service = entry.value();
-              if (view.tasksOf(id).size() < ServiceLimits.tasks(service.spec())) {
+              if (view.tasksOf(id).size() < ServiceLimits.slotCount(service.spec())) {
                 ServiceLimits.checkStored(limits, service.spec())
                     .ifPresent(
                         why ->

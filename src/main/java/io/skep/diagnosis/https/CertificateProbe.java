@@ -1,6 +1,6 @@
 package io.skep.diagnosis.https;
 
-import io.skep.external.http.HostTrust;
+import io.skep.external.http.HostTrustManager;
 import io.skep.model.display.PlainText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -110,7 +110,7 @@ public final class CertificateProbe {
 
   private static boolean isTrusted(ChainRecorder recorder) {
     try {
-      HostTrust.shared()
+      HostTrustManager.shared()
           .checkServerTrusted(recorder.chain.toArray(X509Certificate[]::new), recorder.keyExchange);
       return true;
     } catch (CertificateException untrusted) {

@@ -45,7 +45,7 @@ final class ContainerTrace {
     this.check = check;
     this.trace = trace;
     this.client = client;
-    this.clientName = KnownNetworks.name(client);
+    this.clientName = KnownNetworks.shortName(client);
   }
 
   /** Traces a connection to a service by its name. */
@@ -75,7 +75,7 @@ final class ContainerTrace {
 
   /** Traces a connection to a container by its address. */
   void toContainer(TaskEndpoint target) {
-    sharedNetwork(KnownNetworks.name(target), target.addresses().keySet())
+    sharedNetwork(KnownNetworks.shortName(target), target.addresses().keySet())
         .ifPresent(network -> traceRoutes(network, "", List.of(target)));
   }
 
@@ -201,7 +201,7 @@ final class ContainerTrace {
   private boolean checkRoute(
       Peer node, Routes routes, OverlayNetwork network, TaskEndpoint target, PendingRoutes answer) {
     String address = address(target, network);
-    String title = KnownNetworks.name(target) + " (" + address + ")";
+    String title = KnownNetworks.shortName(target) + " (" + address + ")";
     Peer targetNode = known.node(target.node()).orElseThrow();
     if (targetNode.equals(node)) {
       return awaitRoutes(answer).isPresent() && trace.pass(node.name(), title + " runs here too");

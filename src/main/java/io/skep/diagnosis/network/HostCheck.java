@@ -29,26 +29,29 @@ final class HostCheck {
   private HostCheck() {}
 
   /** Checks the hosts, and adds the results to the faults found between them; blocks. */
-  static NetworkReport of(SwarmView view, PathCheck.Findings found, AgentQuestions agents) {
-    List<NetworkFault> pathFaults = found.faults();
-    List<BlockedPort> closed = found.closed();
-    List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>(found.brokenPaths());
+  static NetworkReport of(SwarmView view, PathCheck.Findings pathFindings, AgentQuestions agents) {
+    List<NetworkFault> pathFaults = pathFindings.faults();
+    List<BlockedPort> closedPorts = pathFindings.closedPorts();
+    List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>(pathFindings.brokenPaths());
     NodeFaults nodes = new NodeFaults(view);
     List<NetworkFault> unchecked = new ArrayList<>();
     Map<Peer, CompletableFuture<Optional<AgentAnswer>>> pending = new LinkedHashMap<>();
     for (Peer node :
         nodes.probeableNodes().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
       NodeId id = new NodeId(node.id());
-      Release release = view.node(id).map(it -> it.value().release()).orElse(Release.FIRST);
+      Release release = view.node(id).map(it -> it.value().release()).orElse(Release.V0_1);
       if (!release.supports(Feature.HOST_CHECKS)) {
-        unchecked.add(HostFindings.notUpgraded(nodes.name(id), release, "its host was"));
+        unchecked.add(HostFindings.notUpgraded(nodes.nameOrId(id), release, "its host was"));
       } else if (pathFaults.stream().noneMatch(fault -> PathCheck.isUnchecked(fault, node))) {
         if (!release.supports(Feature.TASK_PATH_PROBES)) {
           unchecked.add(
-              HostFindings.notUpgraded(nodes.name(id), release, "the ways to its tasks were"));
+              HostFindings.notUpgraded(nodes.nameOrId(id), release, "the ways to its tasks were"));
         }
         List<Sender> blockedSenders =
-            closed.stream().filter(path -> path.to().equals(node)).map(HostCheck::sender).toList();
+            closedPorts.stream()
+                .filter(path -> path.to().equals(node))
+                .map(HostCheck::sender)
+                .toList();
         pending.put(
             node,
             agents
@@ -57,26 +60,26 @@ final class HostCheck {
       }
     }
     List<NetworkFault> faults = new ArrayList<>(pathFaults);
-    List<NetworkFault> oldLayout = new ArrayList<>(); // Overlays with a gateway on the host.
+    List<NetworkFault> hostGateways = new ArrayList<>(); // Overlays with a gateway on the host.
     Map<NetworkFault, NetworkFault> refined = new HashMap<>();
     pending.forEach(
         (node, future) -> {
           AgentAnswer answer = future.join().orElse(new AgentAnswer.Unable("it does not answer"));
           NodeId id = new NodeId(node.id());
-          NetworkReport findings = HostFindings.of(nodes.name(id), id, answer);
+          NetworkReport findings = HostFindings.of(nodes.nameOrId(id), id, answer);
           faults.addAll(findings.faults());
           unchecked.addAll(findings.unchecked());
-          oldLayout.addAll(findings.oldLayout());
+          hostGateways.addAll(findings.hostGateways());
           if (answer instanceof HostReport report) {
             brokenPaths.removeIf(path -> explains(report, node, path));
-            closed.stream()
+            closedPorts.stream()
                 .filter(path -> path.to().equals(node))
                 .forEach(path -> refined.put(path.fault(), withFirewallCommand(path, report)));
           }
         });
     faults.replaceAll(fault -> refined.getOrDefault(fault, fault));
     brokenPaths.forEach(path -> faults.add(path.fault()));
-    return new NetworkReport(view.nodes().size(), faults, unchecked, oldLayout);
+    return new NetworkReport(view.nodes().size(), faults, unchecked, hostGateways);
   }
 
   /**

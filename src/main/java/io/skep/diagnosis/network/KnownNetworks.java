@@ -33,7 +33,7 @@ final class KnownNetworks {
 
   KnownNetworks(SwarmView view) {
     this.view = view;
-    this.networkState = NetworkFeed.all(view);
+    this.networkState = NetworkFeed.fullState(view);
     networkState.nodes().forEach(node -> nodes.put(node.id(), node));
     networkState.networks().forEach(network -> networks.put(network.id(), network));
   }
@@ -65,7 +65,7 @@ final class KnownNetworks {
     return findById(networkState.services(), ServiceEndpoint::id, id);
   }
 
-  Optional<ServiceEndpoint> publisher(String protocol, long port) {
+  Optional<ServiceEndpoint> serviceOnMeshPort(String protocol, long port) {
     return networkState.services().stream()
         .filter(
             service ->
@@ -119,7 +119,7 @@ final class KnownNetworks {
   }
 
   /** Returns a name such as {@code web.1}, without the task ID. */
-  static String name(TaskEndpoint endpoint) {
+  static String shortName(TaskEndpoint endpoint) {
     return endpoint.service().isEmpty()
         ? endpoint.name()
         : endpoint.name().substring(0, endpoint.name().lastIndexOf('.'));

@@ -93,7 +93,7 @@ public final class NetworkCheck {
   }
 
   private Result faultsOfNode(NodeId node, Result all) {
-    String name = new NodeFaults(live.current()).name(node);
+    String name = new NodeFaults(live.current()).nameOrId(node);
     return new Result(
         all.nodes(),
         all.faults().stream()
@@ -131,8 +131,8 @@ public final class NetworkCheck {
   private void check(Round round) {
     SwarmView view = live.current();
     NodeFaults nodeFaults = new NodeFaults(view);
-    List<NetworkFault> faults = new ArrayList<>(nodeFaults.ofNodes());
-    faults.addAll(nodeFaults.ofClocks(clockOffsets.get()));
+    List<NetworkFault> faults = new ArrayList<>(nodeFaults.nodeFaults());
+    faults.addAll(nodeFaults.clockFaults(clockOffsets.get()));
     List<PathResults.BlockedPort> closed = new ArrayList<>();
     List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>();
     Scope scope = round.withHosts ? Scope.TASKS : null; // also probes the paths to tasks
@@ -143,7 +143,7 @@ public final class NetworkCheck {
       // Nodes whose addresses have different IP versions exchange no traffic.
       PathCheck.Findings found = PathCheck.of(view, group, round.nodes, scope, agents);
       faults.addAll(found.faults());
-      closed.addAll(found.closed());
+      closed.addAll(found.closedPorts());
       brokenPaths.addAll(found.brokenPaths());
     }
     round.result.complete(new Result(view.nodes().size(), faults));
@@ -151,7 +151,8 @@ public final class NetworkCheck {
       NetworkReport hosts =
           HostCheck.of(view, new PathCheck.Findings(faults, closed, brokenPaths), agents);
       List<NetworkFault> ports =
-          PublishFaults.of(NetworkFeed.all(view).services(), nodeFaults.probeableNodes(), agents);
+          PublishFaults.of(
+              NetworkFeed.fullState(view).services(), nodeFaults.probeableNodes(), agents);
       round.report.complete(hosts.plusFaults(ports).plusFaults(TaskFaults.of(live.current())));
     }
   }

@@ -8,21 +8,21 @@ import java.util.stream.Stream;
  *
  * @param nodes how many nodes it covers
  * @param unchecked the parts that could not be checked, and so may not work
- * @param oldLayout networks that work, but whose gateway is on the host itself, as in Skep 0.2.0
+ * @param hostGateways networks that work, but whose gateway is on the host itself, as in Skep 0.2.0
  */
 public record NetworkReport(
     int nodes,
     List<NetworkFault> faults,
     List<NetworkFault> unchecked,
-    List<NetworkFault> oldLayout) {
+    List<NetworkFault> hostGateways) {
   public NetworkReport {
     faults = List.copyOf(faults);
     unchecked = List.copyOf(unchecked);
-    oldLayout = List.copyOf(oldLayout);
+    hostGateways = List.copyOf(hostGateways);
   }
 
   NetworkReport plusFaults(List<NetworkFault> more) {
     return new NetworkReport(
-        nodes, Stream.concat(faults.stream(), more.stream()).toList(), unchecked, oldLayout);
+        nodes, Stream.concat(faults.stream(), more.stream()).toList(), unchecked, hostGateways);
   }
 }

@@ -39,7 +39,7 @@ final class NetworkTrace {
   private void run(TraceEnd from, TraceEnd to) {
     Optional<ServiceEndpoint> published =
         to instanceof TraceEnd.OfPort port
-            ? known.publisher(port.protocol(), port.number())
+            ? known.serviceOnMeshPort(port.protocol(), port.number())
             : Optional.empty();
     if (to instanceof TraceEnd.OfPort port) {
       if (published.isEmpty()) {
@@ -47,7 +47,7 @@ final class NetworkTrace {
       } else {
         new PortTrace(known, agents, check, trace).run(published.get(), port);
       }
-    } else if (from instanceof TraceEnd.Outside) {
+    } else if (from instanceof TraceEnd.ExternalClient) {
       fromOutside(to);
     } else {
       betweenContainers(from, to);
@@ -62,7 +62,7 @@ final class NetworkTrace {
               known.task(of.id()).map(Task::serviceId).map(ServiceId::value).orElse("");
           case TraceEnd.OfContainer of -> "";
           case TraceEnd.OfPort of -> "";
-          case TraceEnd.Outside outside -> "";
+          case TraceEnd.ExternalClient outside -> "";
         };
     ServiceEndpoint found = known.service(service).orElse(null);
     if (found == null || found.ports().isEmpty()) {

@@ -25,8 +25,8 @@ final class NodeFaults {
     this.view = view;
   }
 
-  String name(NodeId id) {
-    return NetworkFeed.node(view, id)
+  String nameOrId(NodeId id) {
+    return NetworkFeed.peer(view, id)
         .map(Peer::name)
         .filter(name -> !name.isEmpty())
         .orElse(id.value());
@@ -36,13 +36,13 @@ final class NodeFaults {
   List<Peer> probeableNodes() {
     return view.nodes().entrySet().stream()
         .filter(node -> fault(node.getKey(), node.getValue().value()).isEmpty())
-        .flatMap(node -> NetworkFeed.node(view, node.getKey()).stream())
+        .flatMap(node -> NetworkFeed.peer(view, node.getKey()).stream())
         .filter(peer -> !peer.address().isEmpty())
         .toList();
   }
 
   /** The faults of nodes that are down or cannot run networks, unless becoming managers. */
-  List<NetworkFault> ofNodes() {
+  List<NetworkFault> nodeFaults() {
     return view.nodes().entrySet().stream()
         .filter(node -> !NodeStatus.PROMOTED.equals(node.getValue().value().status().message()))
         .flatMap(node -> fault(node.getKey(), node.getValue().value()).stream())
@@ -50,13 +50,13 @@ final class NodeFaults {
   }
 
   /** Reports wrong clocks, because certificates and the order of events depend on them. */
-  List<NetworkFault> ofClocks(Map<NodeId, Duration> ahead) {
+  List<NetworkFault> clockFaults(Map<NodeId, Duration> offsets) {
     List<NetworkFault> faults = new ArrayList<>();
-    ahead.forEach(
+    offsets.forEach(
         (id, offset) ->
             faults.add(
                 new NetworkFault(
-                    name(id),
+                    nameOrId(id),
                     "",
                     "its clock is %d s %s"
                         .formatted(
@@ -70,7 +70,7 @@ final class NodeFaults {
       String message = Objects.requireNonNullElse(node.status().message(), "");
       return Optional.of(
           new NetworkFault(
-              name(id),
+              nameOrId(id),
               "",
               "is " + node.status().state() + (message.isEmpty() ? "" : ": " + message),
               notReadyRemedy(id, node)));
@@ -78,13 +78,14 @@ final class NodeFaults {
     Optional<NodeCondition> addressChanged = node.condition(NodeCondition.Type.ADDRESS_CHANGED);
     if (addressChanged.isPresent()) {
       return Optional.of(
-          new NetworkFault(name(id), "", "has lost its address", addressChanged.get().message()));
+          new NetworkFault(
+              nameOrId(id), "", "has lost its address", addressChanged.get().message()));
     }
     return missingRequirement(node)
         .map(
             reason ->
                 new NetworkFault(
-                    name(id),
+                    nameOrId(id),
                     "",
                     reason,
                     reason.contains("the program")
@@ -101,7 +102,7 @@ final class NodeFaults {
         node.managerStatus() == null
             ? "docker node rm --force " + id
             : "docker node demote " + id + " && docker node rm --force " + id;
-    if (NodeStatus.LEFT_BY_RESTORE.equals(node.status().message())) {
+    if (NodeStatus.OMITTED_BY_RESTORE.equals(node.status().message())) {
       return "it belongs to the swarm before the restore; remove it: " + remove;
     }
     // The log branches at --force-new-cluster and at a restore.

@@ -44,7 +44,7 @@ public final class PacketSizeWatch implements Runnable {
   @Override
   public void run() {
     SwarmView view = live.current();
-    boolean enabled = view.nodes().size() > 1 && view.allows(Feature.NODE_CONDITIONS);
+    boolean enabled = view.nodes().size() > 1 && view.supports(Feature.NODE_CONDITIONS);
     List<OverlayNetwork> networks = enabled ? PathCheck.networks(view, Scope.SIZES) : List.of();
     if (networks.isEmpty()) {
       return;
@@ -79,8 +79,8 @@ public final class PacketSizeWatch implements Runnable {
     PathCheck.Findings found = PathCheck.of(view, nodes, all, Scope.SIZES, agents);
     return Stream.concat(
         found.faults().stream().filter(PathResults::isPacketSizeFault),
-        found.closed().stream()
-            .filter(path -> path.port() == NetworkFeed.port(view))
+        found.closedPorts().stream()
+            .filter(path -> path.port() == NetworkFeed.overlayPort(view))
             .map(PathResults.BlockedPort::fault));
   }
 }

@@ -61,7 +61,7 @@ final class PathCheck {
   /** The faults include the closed ports, but not the broken paths to tasks. */
   record Findings(
       List<NetworkFault> faults,
-      List<PathResults.BlockedPort> closed,
+      List<PathResults.BlockedPort> closedPorts,
       List<TaskPaths.BrokenPath> brokenPaths) {}
 
   private PathCheck(AgentQuestions agents, List<Peer> nodes) {
@@ -77,7 +77,8 @@ final class PathCheck {
       @Nullable Scope scope,
       AgentQuestions agents) {
     List<OverlayNetwork> networks = networks(view, scope);
-    OpenPaths question = new OpenPaths(NetworkFeed.port(view), mtu(networks, nodes), nodes, scope);
+    OpenPaths question =
+        new OpenPaths(NetworkFeed.overlayPort(view), mtu(networks, nodes), nodes, scope);
     return new PathCheck(agents, nodes).run(question, networks, selected);
   }
 
@@ -96,7 +97,7 @@ final class PathCheck {
                 scope != Scope.SIZES
                     || used.contains(each.getKey())
                     || !each.getValue().value().containers().isEmpty())
-        .flatMap(each -> NetworkFeed.network(view, each.getKey()).stream())
+        .flatMap(each -> NetworkFeed.overlayNetwork(view, each.getKey()).stream())
         .toList();
   }
 
@@ -113,7 +114,7 @@ final class PathCheck {
     Map<String, List<TaskEnd>> tasksByNode = new TreeMap<>();
     open.forEach((id, answer) -> tasksByNode.put(id, answer.tasks()));
     Map<String, Map<String, Path>> probed = new HashMap<>();
-    Map<String, List<TaskEnd.Lost>> lost = new HashMap<>();
+    Map<String, List<TaskEnd.Lost>> unreachedTasks = new HashMap<>();
     queryAll(
             PathsTried.class,
             id ->
@@ -124,7 +125,7 @@ final class PathCheck {
         .forEach(
             (id, answer) -> {
               probed.put(id, answer.paths());
-              lost.put(id, answer.lost());
+              unreachedTasks.put(id, answer.lost());
             });
     Map<String, List<String>> stoppedTasks = new HashMap<>();
     Map<String, Set<String>> receivedFrom = new HashMap<>();
@@ -156,7 +157,7 @@ final class PathCheck {
     return new Findings(
         faults,
         results.closedPorts(),
-        TaskPaths.brokenPaths(nodes, lost, stoppedTasks, names).stream()
+        TaskPaths.brokenPaths(nodes, unreachedTasks, stoppedTasks, names).stream()
             .filter(path -> faults.stream().noneMatch(path::isExplainedBy))
             .toList());
   }

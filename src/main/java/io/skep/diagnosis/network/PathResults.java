@@ -61,7 +61,7 @@ record PathResults(
                 if (to != null) {
                   fault(from, to, path).ifPresent(faults::add);
                   if (isTunnelClosed(from, to)) {
-                    faults.add(closedPortFault(from, to, OverlayNames.tunnelPort(port)));
+                    faults.add(closedPortFault(from, to, OverlayNames.encryptedPort(port)));
                   }
                 }
               });
@@ -76,7 +76,7 @@ record PathResults(
       for (String id : probed.getOrDefault(from.id(), Map.of()).keySet()) {
         Peer to = nodes.get(id);
         if (to != null && !faults.isEmpty()) {
-          Stream.of(port, OverlayNames.tunnelPort(port))
+          Stream.of(port, OverlayNames.encryptedPort(port))
               .map(each -> new BlockedPort(from, to, each))
               .filter(each -> faults.contains(each.fault()))
               .forEach(all::add);

@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 final class PortTrace {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
-  private final KnownNetworks known;
+  private final KnownNetworks networks;
   private final AgentQuestions agents;
-  private final NetworkCheck check;
+  private final NetworkCheck networkCheck;
   private final Trace trace;
 
-  PortTrace(KnownNetworks known, AgentQuestions agents, NetworkCheck check, Trace trace) {
-    this.known = known;
+  PortTrace(KnownNetworks networks, AgentQuestions agents, NetworkCheck networkCheck, Trace trace) {
+    this.networks = networks;
     this.agents = agents;
-    this.check = check;
+    this.networkCheck = networkCheck;
     this.trace = trace;
   }
 
@@ -52,31 +52,31 @@ final class PortTrace {
           "",
           "only at their addresses within " + scope + ", by the label " + PublishLabels.ADDRESS);
     }
-    List<TaskEndpoint> ready = known.readyTasks(service.id());
+    List<TaskEndpoint> ready = networks.readyTasks(service.id());
     if (ready.isEmpty()) {
-      trace.fail("", known.explainNoReadyTask(service.id()));
+      trace.fail("", networks.explainNoReadyTask(service.id()));
       return;
     }
     trace.pass(
         "",
         "ready: "
             + ready.stream()
-                .map(task -> KnownNetworks.name(task) + " on " + nodeName(task.node()))
+                .map(task -> KnownNetworks.shortName(task) + " on " + nodeName(task.node()))
                 .collect(Collectors.joining(", ")));
-    Peer node = known.node(ready.getFirst().node()).orElseThrow();
+    Peer node = networks.node(ready.getFirst().node()).orElseThrow();
     Set<String> others =
-        known.nodes().stream()
+        networks.nodes().stream()
             .filter(each -> !each.down() && !each.equals(node))
             .map(Peer::name)
             .collect(Collectors.toCollection(TreeSet::new));
-    TraceProbes probes = TraceProbes.start(check, node, others);
+    TraceProbes probes = TraceProbes.start(networkCheck, node, others);
     if (checkAllNodes(port, scope, ready)) {
       probes.addTo(trace);
     }
   }
 
   private String nodeName(String id) {
-    return known.node(id).map(Peer::name).orElse(id);
+    return networks.node(id).map(Peer::name).orElse(id);
   }
 
   /** Checks that each node forwards the port to the nodes (by mesh number) with ready tasks. */
@@ -84,17 +84,17 @@ final class PortTrace {
       TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =
         ready.stream()
-            .flatMap(task -> known.node(task.node()).stream())
+            .flatMap(task -> networks.node(task.node()).stream())
             .map(Peer::number)
             .collect(Collectors.toSet());
     Map<Peer, CompletableFuture<Optional<AgentAnswer>>> pending = new LinkedHashMap<>();
-    for (Peer node : known.nodes()) {
+    for (Peer node : networks.nodes()) {
       if (!node.down()) {
         ReadPort question =
             new ReadPort(
                 port.protocol(),
                 port.number(),
-                scope.equals(PublishScope.ANY) ? List.of() : scope.blocks());
+                scope.equals(PublishScope.ANY) ? List.of() : scope.cidrs());
         pending.put(
             node, agents.ask(new NodeId(node.id()), question, QUERY_TIMEOUT).toCompletableFuture());
       }
@@ -127,7 +127,7 @@ final class PortTrace {
           "the port is not taken here: another program has it, or the log of the daemon says why");
     }
     String names =
-        known.nodes().stream()
+        networks.nodes().stream()
             .filter(each -> actual.contains(each.number()))
             .map(Peer::name)
             .collect(Collectors.joining(", "));

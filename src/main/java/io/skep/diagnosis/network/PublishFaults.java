@@ -51,7 +51,7 @@ final class PublishFaults {
   private static List<CompletableFuture<Optional<AgentAnswer>>> queryNodes(
       List<Peer> nodes, PortConfig port, PublishScope scope, AgentQuestions agents) {
     // Asks how a node forwards the port, and whether it has an address in the scope.
-    ReadPort question = new ReadPort("tcp", port.publishedPort(), scope.blocks());
+    ReadPort question = new ReadPort("tcp", port.publishedPort(), scope.cidrs());
     return nodes.stream()
         .map(
             node ->

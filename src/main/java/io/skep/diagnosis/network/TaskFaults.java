@@ -57,7 +57,7 @@ final class TaskFaults {
 
   private static Optional<Cause> cause(SwarmView view, NodeFaults nodes, Task task) {
     NodeId id = task.nodeId();
-    String node = id == null ? NO_NODE : nodes.name(id);
+    String node = id == null ? NO_NODE : nodes.nameOrId(id);
     String error = Objects.requireNonNullElse(task.status().err(), "");
     if (error.startsWith(TaskStatus.AWAITS_NETWORKS)) {
       return Optional.of(new Cause(node, error, "see the log of its daemon"));
@@ -89,7 +89,7 @@ final class TaskFaults {
             && ports.stream().anyMatch(Endpoints::isIngress))
         || (networks != null
             && networks.stream()
-                .map(each -> Endpoints.idOf(each.target(), shared))
+                .map(each -> Endpoints.findNetworkId(each.target(), shared))
                 .anyMatch(id -> id != null && shared.addresses().of(id).isPresent()));
   }
 

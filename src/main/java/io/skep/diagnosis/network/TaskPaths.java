@@ -67,19 +67,19 @@ final class TaskPaths {
    */
   static List<BrokenPath> brokenPaths(
       Map<String, Peer> nodes,
-      Map<String, List<Lost>> lost,
+      Map<String, List<Lost>> lostBySender,
       Map<String, List<String>> stoppedTasks,
-      Map<String, String> networks) {
+      Map<String, String> networkNames) {
     Map<List<String>, BrokenPath> all = new LinkedHashMap<>();
     for (Peer from : nodes.values()) {
-      for (Lost probe : lost.getOrDefault(from.id(), List.of())) {
+      for (Lost probe : lostBySender.getOrDefault(from.id(), List.of())) {
         TaskEnd end = probe.end();
         Peer to = nodes.get(end.node());
         if (to != null
             && !stoppedTasks.getOrDefault(to.id(), List.of()).contains(end.task())
             && !stoppedTasks.getOrDefault(from.id(), List.of()).contains(probe.client())) {
           String port = end.behindMesh() ? end.port() + "/" + end.protocol() : "";
-          String network = networks.getOrDefault(end.network(), end.network());
+          String network = networkNames.getOrDefault(end.network(), end.network());
           NetworkFault fault =
               new NetworkFault(
                   from.name(),

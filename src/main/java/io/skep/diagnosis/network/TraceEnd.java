@@ -6,7 +6,7 @@ import io.skep.model.TaskId;
 /** The source or destination of a traced connection. */
 public sealed interface TraceEnd {
   /** A client outside of the swarm. */
-  record Outside() implements TraceEnd {}
+  record ExternalClient() implements TraceEnd {}
 
   record OfTask(TaskId id) implements TraceEnd {}
 

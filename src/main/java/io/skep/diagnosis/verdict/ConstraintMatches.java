@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How many nodes are {@code available} (ready and active), and how many of these are {@code
- * fitting}: they meet all placement constraints of a spec.
+ * matching}: they meet all placement constraints of a spec.
  */
-public record ConstraintMatches(int available, int fitting, List<Match> constraints) {
+public record ConstraintMatches(int available, int matching, List<Match> constraints) {
   /** A constraint as written, and how many available and unavailable nodes meet it. */
   public record Match(String constraint, int nodes, int unavailable) {}
 
@@ -28,7 +28,8 @@ public record ConstraintMatches(int available, int fitting, List<Match> constrai
         .forEach(
             (id, entry) -> {
               Node node = entry.value();
-              (node.isReady() && node.isActive() ? available : others).add(NodeFacts.of(id, node));
+              (node.isReady() && node.isActive() ? available : others)
+                  .add(NodeFacts.forConstraints(id, node));
             });
     List<ConstrainedNode> fitting = new ArrayList<>(available);
     List<Match> matches = new ArrayList<>();
@@ -50,7 +51,7 @@ public record ConstraintMatches(int available, int fitting, List<Match> constrai
 
   /** Names the constraints that rule out all available nodes; empty if they do not. */
   public Optional<String> describeUnmet() {
-    if (fitting > 0 || available == 0) {
+    if (matching > 0 || available == 0) {
       return Optional.empty();
     }
     List<Match> failing = constraints.stream().filter(each -> each.nodes() == 0).toList();

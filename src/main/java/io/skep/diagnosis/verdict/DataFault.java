@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  * unhealthy until somebody repairs or accepts it.
  *
  * @param code the code for the service's health verdict
- * @param user the slot (one replica of the service) that uses the volume
+ * @param slotUse the slot (one replica of the service) that uses the volume
  * @param remedies the commands that repair or accept it; the one that keeps most data comes last
  */
 public record DataFault(
-    String code, VolumeRecord volume, SlotUse user, String reason, List<String> remedies) {
+    String code, VolumeRecord volume, SlotUse slotUse, String reason, List<String> remedies) {
   public static final String MISSING = "data-missing";
   public static final String SECOND_WRITER = "second-writer";
   public static final String LEFT_BEHIND = "data-left";
@@ -36,7 +36,7 @@ public record DataFault(
   /** Returns a service's faults, worst first; those of slots without a task come last. */
   public static List<DataFault> of(SwarmView view, String service) {
     LocalData data = new LocalData(view);
-    return data.of(service).stream()
+    return data.recordsOf(service).stream()
         .flatMap(
             record ->
                 record.users().stream()
@@ -45,7 +45,7 @@ public record DataFault(
         .sorted(
             Comparator.comparing(
                     (DataFault fault) ->
-                        data.runnableTasks(fault.volume(), fault.user()).findAny().isEmpty())
+                        data.runnableTasks(fault.volume(), fault.slotUse()).findAny().isEmpty())
                 .thenComparingInt(fault -> WORST_FIRST.indexOf(fault.code())))
         .toList();
   }
@@ -58,7 +58,9 @@ public record DataFault(
     }
     String volume = "volume %s on %s".formatted(record.name(), record.host().hostname());
     boolean isNeeded =
-        data.needsData(user) && data.isCurrent(record, user) && !data.isOfRemovedHost(record);
+        data.needsData(user)
+            && data.isCurrentCopy(record, user)
+            && !data.isGlobalOnLeftHost(record);
     if (isNeeded && record.state().isLost()) {
       return Optional.of(lostDataFault(data, record, user, volume));
     }
@@ -133,7 +135,7 @@ public record DataFault(
               .formatted(record.host().hostname()));
     }
     Optional<Instant> startsEmptyAt =
-        RecordUpdates.abandonDeadline(data, record, Instant.MIN)
+        RecordUpdates.startsEmptyAt(data, record, Instant.MIN)
             .filter(
                 _ ->
                     !record.state().isDeleted()

@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Uses both the slot's restart history and its ended tasks, because the history is reset by each
  * revision, even a scaling, and the swarm may retain no ended tasks.
  *
- * @param isComplete false if there may have been earlier failures that the swarm no longer records
+ * @param isCountExact false if there may have been earlier failures that the swarm no longer
+ *     records
  * @param stableAfter how long a task must run to end the series
  * @param last the last task that failed; null if it has been deleted
  */
 record FailureSeries(
     int count,
-    boolean isComplete,
+    boolean isCountExact,
     Instant latestFailure,
     Duration stableAfter,
     SlotHistory.@Nullable Entry last) {
@@ -42,7 +43,7 @@ record FailureSeries(
   private static final Duration EARLY_FAILURE_WINDOW = Duration.ofMinutes(10);
 
   /** How many recent run times determine {@link #stableAfter}, as few crash loops are regular. */
-  private static final int RECENT_GAPS = 5;
+  private static final int RECENT_RUNS = 5;
 
   static Optional<FailureSeries> of(SwarmView view, Service service, SlotHistory slot) {
     Task current = slot.current().task();
@@ -76,7 +77,7 @@ record FailureSeries(
         runs.isEmpty()
             ? stableAfterSingleFailure(service, last, times.last())
             : runs.stream()
-                .limit(RECENT_GAPS)
+                .limit(RECENT_RUNS)
                 .max(Duration::compareTo)
                 .orElseThrow()
                 .multipliedBy(2);

@@ -101,7 +101,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     if (!node.isReady()) {
       return new HealthVerdict(
           node.isSilent() // has stopped responding, but is not down yet
-                  || message.endsWith(NodeStatus.TASKS_KEPT_SUFFIX)
+                  || message.endsWith(NodeStatus.DAEMON_DOWN_SUFFIX)
                   || node.isUnreachableManager()
                   || !node.conditions().isEmpty()
               ? State.DEGRADED
@@ -112,7 +112,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
     if (!node.conditions().isEmpty()) {
       NodeCondition worst = node.conditions().getFirst();
       return new HealthVerdict(
-          worst.blocks(false) && !node.isDrained() ? State.FAILING : State.DEGRADED,
+          worst.blocksTasks(false) && !node.isDrained() ? State.FAILING : State.DEGRADED,
           "condition",
           message);
     }

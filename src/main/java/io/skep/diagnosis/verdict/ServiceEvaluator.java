@@ -18,7 +18,7 @@ import io.skep.model.spec.UpdateStatus;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.SpecDrift;
 import io.skep.orchestrator.UnstoppedTasks;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.TaskWaits;
@@ -41,7 +41,7 @@ final class ServiceEvaluator {
   private static final Duration DEGRADED_AFTER_ROLLBACK = Duration.ofHours(1);
 
   private final SwarmView view;
-  private final SickNodes nodeConditions;
+  private final BlockedNodes nodeConditions;
   private final ServiceId id;
   private final Service service;
   private final ServiceMode mode;
@@ -51,7 +51,7 @@ final class ServiceEvaluator {
 
   ServiceEvaluator(SwarmView view, ServiceId id, Instant now) {
     this.view = view;
-    this.nodeConditions = new SickNodes(view);
+    this.nodeConditions = new BlockedNodes(view);
     this.id = id;
     this.service = view.service(id).orElseThrow().value();
     this.mode =
@@ -124,7 +124,7 @@ final class ServiceEvaluator {
   /** Whether a global slot's node should have a task. An "attempt" is one of the restart policy. */
   private boolean isOnEligibleNode(SlotHistory slot) {
     Task task = slot.current().task();
-    if (isJob && task.countsAsAttempt() && task.outcome().countsAsRun()) {
+    if (isJob && task.countsAsAttempt() && task.outcome().countsAsJobRun()) {
       return true;
     }
     NodeId node = slot.slot().node();
@@ -145,14 +145,15 @@ final class ServiceEvaluator {
     return !node.isDown()
         && !node.isLeaving()
         && !node.isDrained()
-        && Eligibility.meets(nodeId, node, template == null ? null : template.placement());
+        && Eligibility.meetsConstraints(
+            nodeId, node, template == null ? null : template.placement());
   }
 
   private long desired(List<SlotHistory> slots) {
     if (!isGlobal) {
       ReplicatedJob run = mode.replicatedJob();
       if (run == null) {
-        return service.stable().spec().replicas().orElse(1L);
+        return service.withoutCanaries().spec().replicas().orElse(1L);
       }
       long concurrent = Math.max(1, Objects.requireNonNullElse(run.maxConcurrent(), 1L));
       return Objects.requireNonNullElse(run.totalCompletions(), concurrent);
@@ -184,7 +185,7 @@ final class ServiceEvaluator {
   /** Reports the worst slot, if it has a fault. A broken slot needs someone to intervene. */
   private Optional<HealthVerdict> fault(List<SlotResult> results, long desired) {
     long faults = count(results, each -> each.phase().isFault());
-    boolean serves = results.stream().anyMatch(SlotResult::serves);
+    boolean serves = results.stream().anyMatch(SlotResult::runsSteadily);
     return results.stream()
         .min(Comparator.comparing(SlotResult::phase))
         .filter(worst -> worst.phase().isFault())
@@ -245,7 +246,7 @@ final class ServiceEvaluator {
   }
 
   private HealthVerdict notePausedUpdate(HealthVerdict fault) {
-    return service.hasPaused() && !isJob
+    return service.hasPausedUpdate() && !isJob
         ? new HealthVerdict(
             fault.state(), fault.code(), fault.reason() + "; the update is paused", fault.task())
         : fault;
@@ -257,14 +258,14 @@ final class ServiceEvaluator {
     UpdateStatus update = service.updateStatus();
     // An expected exit pauses an update too, which is no fault once all tasks are up to date.
     boolean isDone =
-        service.hasPaused()
+        service.hasPausedUpdate()
             && !results.isEmpty()
             && results.stream().allMatch(each -> each.phase().isIdle())
             && slots.stream()
                 .noneMatch(slot -> SpecDrift.isOutdated(view, service, slot.current().task()));
-    if (update != null && !service.hasSettled() && !isDone) {
+    if (update != null && !service.hasNoOpenUpdate() && !isDone) {
       String message = update.message() == null ? "update" : update.displayMessage();
-      return service.hasPaused()
+      return service.hasPausedUpdate()
           ? ofFailedUpdate("update-paused", update, message, tasks)
           : isAutomaticRollback(update)
               ? ofFailedUpdate("rolled-back", update, message, tasks)
@@ -296,10 +297,11 @@ final class ServiceEvaluator {
             > 0) {
       return new HealthVerdict(State.CHANGING, "starting", tasks);
     }
-    SlotResult first = Collections.min(results, Comparator.comparing(SlotResult::phase));
-    return first.phase() == Phase.RUNNING
+    SlotResult mostSerious = Collections.min(results, Comparator.comparing(SlotResult::phase));
+    return mostSerious.phase() == Phase.RUNNING
         ? new HealthVerdict(State.HEALTHY, "running", tasks)
-        : new HealthVerdict(State.IDLE, first.phase().code(), first.reason().get(), first.task());
+        : new HealthVerdict(
+            State.IDLE, mostSerious.phase().code(), mostSerious.reason().get(), mostSerious.task());
   }
 
   /** Adds the failed task's error, because Docker's message has at most the task's ID. */
@@ -351,7 +353,7 @@ final class ServiceEvaluator {
                       last.id()))
           .orElseGet(() -> new HealthVerdict(State.CHANGING, "job-running", tasks));
     }
-    return Schedule.isRequested(service.spec())
+    return Schedule.isSetOn(service.spec())
         ? new HealthVerdict(State.IDLE, "job-scheduled", tasks + "; it waits for its next run")
         : new HealthVerdict(State.IDLE, "job-completed", tasks);
   }

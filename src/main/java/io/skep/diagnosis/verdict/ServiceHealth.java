@@ -13,10 +13,10 @@ import java.util.Optional;
  *
  * @param running how many slots have a running task
  * @param desired how many should; for a job, how many tasks should complete
- * @param until when the verdict may change without an event; {@link Instant#MAX} if never
+ * @param validUntil when the verdict may change without an event; {@link Instant#MAX} if never
  */
 public record ServiceHealth(
-    HealthVerdict verdict, long running, long desired, long completed, Instant until) {
+    HealthVerdict verdict, long running, long desired, long completed, Instant validUntil) {
   /** Evaluates an existing service by its tasks and by the faults of its local volumes. */
   public static ServiceHealth of(SwarmView view, ServiceId id, Instant now) {
     ServiceHealth tasks = ofTasks(view, id, now);
@@ -39,7 +39,7 @@ public record ServiceHealth(
                     : "; " + byTasks.reason()),
             byTasks.task());
     return new ServiceHealth(
-        verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.until());
+        verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.validUntil());
   }
 
   /** Evaluates a service by its tasks alone. */

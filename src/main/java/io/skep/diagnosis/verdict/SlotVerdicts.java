@@ -12,8 +12,8 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.orchestrator.Eligibility;
 import io.skep.orchestrator.Restarts;
 import io.skep.orchestrator.VolumeWait;
+import io.skep.state.BlockedNodes;
 import io.skep.state.RestartBackoff;
-import io.skep.state.SickNodes;
 import io.skep.state.SlotHistory;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -67,11 +67,12 @@ final class SlotVerdicts {
   }
 
   /**
-   * The result for one slot. It {@code runs} if a task is running, and {@code serves} if that task
-   * is not part of a series of failures. The reason is lazy, as only the worst slot's is needed.
+   * The result for one slot. It {@code runs} if a task is running, and {@code runsSteadily} if that
+   * task is not part of a series of failures. The reason is lazy, as only the worst slot's is
+   * needed.
    */
   record SlotResult(
-      Phase phase, TaskId task, boolean runs, boolean serves, Supplier<String> reason) {}
+      Phase phase, TaskId task, boolean runs, boolean runsSteadily, Supplier<String> reason) {}
 
   private final SwarmView view;
   private final Service service;
@@ -89,8 +90,8 @@ final class SlotVerdicts {
     if (!task.isRunnable()
         && !Restarts.willReplace(view, slot.slot(), current.id(), deadlines.now())) {
       return task.outcome() == TaskOutcome.COMPLETED && !task.hasFailed(service.spec())
-          ? of(slot, Phase.COMPLETED, current, () -> "has completed")
-          : of(
+          ? result(slot, Phase.COMPLETED, current, () -> "has completed")
+          : result(
               slot,
               Phase.GAVE_UP,
               current,
@@ -100,13 +101,13 @@ final class SlotVerdicts {
                           : "is not restarted any more: ")
                       + describeEnd(task));
     }
-    if (task.lacksNode()) {
-      return of(slot, Phase.UNPLACEABLE, current, () -> unplaceableReason(slot));
+    if (task.failedToSchedule()) {
+      return result(slot, Phase.UNPLACEABLE, current, () -> unplaceableReason(slot));
     }
     if (task.isRunnable()
         && (task.status().hasMissingData()
-            || String.valueOf(task.status().err()).startsWith(TaskStatus.AWAITS_WRITER))) {
-      return of(slot, Phase.STUCK, current, () -> "is " + task.status().err());
+            || String.valueOf(task.status().err()).startsWith(TaskStatus.VOLUME_BUSY_PREFIX))) {
+      return result(slot, Phase.STUCK, current, () -> "is " + task.status().err());
     }
     return FailureSeries.of(view, service, slot)
         .filter(series -> !series.isOver(task, deadlines))
@@ -119,8 +120,8 @@ final class SlotVerdicts {
     SlotHistory.Entry last = series.last();
     if (last == null) {
       return series.count() == 1
-          ? of(slot, Phase.RESTARTING, slot.current(), () -> "has ended and is restarted")
-          : of(
+          ? result(slot, Phase.RESTARTING, slot.current(), () -> "has ended and is restarted")
+          : result(
               slot,
               Phase.CRASH_LOOP,
               slot.current(),
@@ -128,13 +129,13 @@ final class SlotVerdicts {
     }
     Task task = last.task();
     if (series.count() == 1) {
-      return of(
+      return result(
           slot, Phase.RESTARTING, last, () -> "has ended and is restarted: " + describeEnd(task));
     }
     String text = timesInARow(series) + ", last: " + describeEnd(task) + backoffNote(slot);
     return task.outcome() == TaskOutcome.REJECTED
-        ? of(slot, Phase.CANNOT_START, last, () -> "could not start " + text)
-        : of(slot, Phase.CRASH_LOOP, last, () -> "has ended " + text);
+        ? result(slot, Phase.CANNOT_START, last, () -> "could not start " + text)
+        : result(slot, Phase.CRASH_LOOP, last, () -> "has ended " + text);
   }
 
   private String backoffNote(SlotHistory slot) {
@@ -142,57 +143,58 @@ final class SlotVerdicts {
   }
 
   private static String timesInARow(FailureSeries series) {
-    return (series.isComplete() ? "" : "at least ") + series.count() + " times in a row";
+    return (series.isCountExact() ? "" : "at least ") + series.count() + " times in a row";
   }
 
   private SlotResult withoutFailures(SlotHistory slot) {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
     if (task.status().hasLostContainer()) {
-      return of(
+      return result(
           slot,
           Phase.RESTARTING,
           current,
           () -> "has ended, and its node cannot say how" + nodeConditionNote(task));
     }
     if (task.status().wasStoppedByUser()) {
-      return of(
+      return result(
           slot,
           Phase.STUCK,
           current,
           () -> "was stopped with docker stop, and waits for docker start");
     }
     if (task.isRunning() && !task.isServing()) {
-      return of(slot, Phase.RESTARTING, current, () -> "has failed its health check");
+      return result(slot, Phase.RESTARTING, current, () -> "has failed its health check");
     }
     if (isRunning(task) && node(task).filter(Node::isOutOfReach).isPresent()) {
-      return of(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer");
+      return result(slot, Phase.NODE_SILENT, current, () -> "is on a node that does not answer");
     }
     Instant due = Objects.requireNonNullElse(task.notBefore(), task.createdAt());
-    Instant since = task.runningAt();
+    Instant runningSince = task.runningAt();
     String error = task.status().err() == null ? "" : ": " + task.status().err();
-    if (task.isRunnable() && since == null && deadlines.hasPassed(due.plus(START_TIMEOUT))) {
+    if (task.isRunnable() && runningSince == null && deadlines.hasPassed(due.plus(START_TIMEOUT))) {
       String wait = task.state() + " after " + START_TIMEOUT.toMinutes() + " minutes";
-      return of(slot, Phase.STUCK, current, () -> "is still " + wait + error);
+      return result(slot, Phase.STUCK, current, () -> "is still " + wait + error);
     }
-    SlotHistory.Entry run = periodicRun(slot).orElse(null);
-    if (run != null
+    SlotHistory.Entry lastRun = periodicRun(slot).orElse(null);
+    if (lastRun != null
         && !(isRunning(task)
-            && since != null
-            && deadlines.hasPassed(since.plus(PERIODIC_RUN_THRESHOLD)))) {
-      return of(slot, Phase.PERIODIC, run, () -> "has completed, and runs again after a delay");
+            && runningSince != null
+            && deadlines.hasPassed(runningSince.plus(PERIODIC_RUN_THRESHOLD)))) {
+      return result(
+          slot, Phase.PERIODIC, lastRun, () -> "has completed, and runs again after a delay");
     }
     return isRunning(task)
-        ? of(slot, Phase.RUNNING, current, () -> "runs")
+        ? result(slot, Phase.RUNNING, current, () -> "runs")
         : VolumeWait.reasonOf(task)
-            .map(why -> of(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
-            .orElseGet(() -> of(slot, Phase.STARTING, current, () -> "is starting" + error));
+            .map(why -> result(slot, Phase.WAITING_FOR_VOLUME, current, () -> "is " + why))
+            .orElseGet(() -> result(slot, Phase.STARTING, current, () -> "is starting" + error));
   }
 
   private String nodeConditionNote(Task task) {
     return node(task)
         // False: ignore conditions that affect only networks.
-        .flatMap(node -> SickNodes.preventingStart(node, false).findFirst())
+        .flatMap(node -> BlockedNodes.preventingStart(node, false).findFirst())
         .map(it -> ": " + it.summary() + " on " + hostname(Objects.requireNonNull(task.nodeId())))
         .orElse("");
   }
@@ -206,7 +208,7 @@ final class SlotVerdicts {
         .filter(last -> last.task().spec().equals(slot.current().task().spec()));
   }
 
-  private SlotResult of(
+  private SlotResult result(
       SlotHistory slot, Phase phase, SlotHistory.Entry reported, Supplier<String> text) {
     TaskId current = slot.current().id();
     List<SlotHistory.Entry> running =
@@ -259,7 +261,7 @@ final class SlotVerdicts {
             id ->
                 view.node(id)
                     .map(Versioned::value)
-                    .filter(node -> Eligibility.meets(id, node, placement))
+                    .filter(node -> Eligibility.meetsConstraints(id, node, placement))
                     .filter(node -> !node.isReady() || !node.isActive())
                     .map(
                         node ->

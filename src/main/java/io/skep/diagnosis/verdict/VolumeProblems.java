@@ -44,7 +44,7 @@ public final class VolumeProblems {
         .toList();
   }
 
-  public static long count(SwarmView view) {
+  public static long countWithProblems(SwarmView view) {
     return view.shared().volumes().all().keySet().stream()
         .filter(id -> !VolumeWaits.problems(view, id).isEmpty())
         .count();

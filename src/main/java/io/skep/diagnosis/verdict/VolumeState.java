@@ -17,7 +17,7 @@ public enum VolumeState {
   REMOVED;
 
   public static VolumeState of(Volume volume) {
-    if (!volume.listed()) { // no longer shown by Docker's API
+    if (!volume.holdsItsName()) { // no longer shown by Docker's API
       return REMOVED;
     }
     if (volume.suspended()) {
@@ -29,7 +29,7 @@ public enum VolumeState {
     if (volume.info() == null) {
       return CREATING;
     }
-    return volume.activeAttachments().isEmpty() ? UNUSED : ATTACHED;
+    return volume.attachmentsWithAccess().isEmpty() ? UNUSED : ATTACHED;
   }
 
   @Override

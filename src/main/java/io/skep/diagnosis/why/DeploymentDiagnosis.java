@@ -25,9 +25,9 @@ record DeploymentDiagnosis(WhyContext context) {
     if (deployment == null) {
       return base;
     }
-    List<Progress> busy =
+    List<Progress> awaited =
         Progress.of(view, id, deployment, context.now(), context.limits()).stream()
-            .filter(Progress::isBusy)
+            .filter(Progress::awaitsOwnTasks)
             .toList();
     String reason =
         Stream.of(
@@ -38,14 +38,15 @@ record DeploymentDiagnosis(WhyContext context) {
                     .map(step -> step.object() + ": " + step.problem()),
                 ImageSteps.pending(deployment).stream()
                     .map(step -> step.stepName() + ": on its way" + nodeList(step)),
-                busy.stream().map(each -> each.step().name() + ": " + each.detail()))
+                awaited.stream().map(each -> each.step().name() + ": " + each.detail()))
             .flatMap(part -> part)
             .collect(Collectors.joining("; "));
     return base.withSummary(deployment.state().apiName().replace('_', ' '), reason)
-        .withCommands(nextCommands(id, deployment, busy));
+        .withCommands(nextCommands(id, deployment, awaited));
   }
 
-  private List<String> nextCommands(DeploymentId id, Deployment deployment, List<Progress> busy) {
+  private List<String> nextCommands(
+      DeploymentId id, Deployment deployment, List<Progress> awaited) {
     if (deployment.state() == DeploymentState.SUCCEEDED) {
       return List.of();
     }
@@ -61,7 +62,7 @@ record DeploymentDiagnosis(WhyContext context) {
               + "  # with its files and options, once the cause is fixed");
     }
     List<String> promotions =
-        busy.stream()
+        awaited.stream()
             .filter(
                 each ->
                     CanaryProgress.of(context.view(), each.step().id())

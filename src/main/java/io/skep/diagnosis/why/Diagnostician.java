@@ -1,7 +1,7 @@
 package io.skep.diagnosis.why;
 
 import io.skep.audit.history.CauseReport;
-import io.skep.audit.history.ContainerEnd;
+import io.skep.audit.history.ContainerExitCause;
 import io.skep.audit.history.NamedObject;
 import io.skep.audit.history.WaitReport;
 import io.skep.diagnosis.verdict.HealthVerdict;
@@ -46,7 +46,7 @@ public record Diagnostician(WhyContext context) {
     return context
         .task(id)
         .filter(_ -> chain.getFirst().kind() == EntityKind.TASK)
-        .filter(task -> context.service(task.serviceId()).isPresent())
+        .filter(task -> context.readableService(task.serviceId()).isPresent())
         .map(task -> ofTask(diagnosis, id, task))
         .orElse(diagnosis);
   }
@@ -54,7 +54,7 @@ public record Diagnostician(WhyContext context) {
   private Diagnosis withDetails(
       CauseReport causes, List<LoggedEvent> chain, Optional<ServiceId> service) {
     CauseReport withExit =
-        ContainerEnd.addTo(
+        ContainerExitCause.addTo(
             causes, context.view(), chain, context.viewsBefore(chain), context.history()::eventsOf);
     return new Diagnosis(
         WaitReport.addTo(withExit, context.view(), chain.getFirst(), service, context.now()),
@@ -74,20 +74,21 @@ public record Diagnostician(WhyContext context) {
                     .withSummary(
                         diagnosis.report().state(),
                         fault.reason()
-                            + (fault.reason().contains(reason) || task.lacksNode()
+                            + (fault.reason().contains(reason) || task.failedToSchedule()
                                 ? ""
                                 : "; " + reason))
                     .withHealth(fault)
-                    .withCommands(remedies.of(fault)))
+                    .withCommands(remedies.forVerdict(fault)))
         .orElseGet(
-            () -> reason.isEmpty() ? diagnosis : diagnosis.withCommands(remedies.ofTask(id, task)));
+            () ->
+                reason.isEmpty() ? diagnosis : diagnosis.withCommands(remedies.forTask(id, task)));
   }
 
   Diagnosis ofService(ServiceId id, List<LoggedEvent> chain) {
     SwarmView view = context.view();
     CauseReport causes =
         CauseReport.ofService(view, chain, context.viewsBefore(chain), context.masking());
-    if (context.service(id).isEmpty()) {
+    if (context.readableService(id).isEmpty()) {
       return withDetails(causes, chain, Optional.empty());
     }
     HealthVerdict verdict = context.verdict(id);
@@ -107,11 +108,11 @@ public record Diagnostician(WhyContext context) {
     return diagnosis
         .withSummary("", diagnosis.report().reason() + image)
         .withHealth(verdict)
-        .withCommands(new ServiceRemedies(context, id).of(verdict));
+        .withCommands(new ServiceRemedies(context, id).forVerdict(verdict));
   }
 
   private Diagnosis ofNode(Diagnosis diagnosis, NodeId id) {
-    Node node = context.node(id).orElse(null);
+    Node node = context.readableNode(id).orElse(null);
     if (node == null) {
       return diagnosis;
     }
@@ -119,7 +120,9 @@ public record Diagnostician(WhyContext context) {
         context.view().tasksOn(id).stream()
             .flatMap(each -> context.task(each).stream())
             .filter(
-                task -> !task.state().isTerminal() && context.service(task.serviceId()).isPresent())
+                task ->
+                    !task.state().isTerminal()
+                        && context.readableService(task.serviceId()).isPresent())
             .count();
     HealthVerdict verdict = HealthVerdict.ofNode(node, tasks);
     String reason = diagnosis.report().reason();

@@ -23,12 +23,12 @@ import java.util.function.Predicate;
  * The remedies that {@code skep why} suggests for a task's error: the commands to run, if any, and
  * a test of whether a task with another spec would avoid the same failure.
  */
-record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
+record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoidsFailure) {
   private static final String MISSING_PATH_ERROR = "bind source path does not exist: ";
 
   static FailureRemedies of(SwarmView view, Task task, Service service) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
-    Ending ending = task.status().ending();
+    Ending termination = task.status().ending();
     if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
       // Deployed by ID: no registry has the image, and earlier builds were on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
@@ -39,14 +39,15 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
                   + "  # with its files and options; builds the image again"),
           _ -> false);
     }
-    return LostPayloads.advice(error, task.spec(), service.name(), service.spec().taskTemplate())
+    return LostSecretAdvice.advice(
+            error, task.spec(), service.name(), service.spec().taskTemplate())
         .map(fixes -> new FailureRemedies(fixes, _ -> false))
         .orElseGet(
             () ->
                 new FailureRemedies(
                     fixes(view, task, error),
                     other ->
-                        (ending == null || !ending.hasExternalCause())
+                        (termination == null || !termination.hasExternalCause())
                             && avoids(other, task, error)));
   }
 
@@ -67,9 +68,9 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoids) {
             .map(new DisplayNames(view)::node)
             .map(PlainText::line)
             .orElse("its node");
-    Ending ending = task.status().ending();
-    if (ending != null && ending.kind() == Ending.Kind.OUT_OF_MEMORY) {
-      Long limit = ending.memoryLimit();
+    Ending termination = task.status().ending();
+    if (termination != null && termination.kind() == Ending.Kind.OUT_OF_MEMORY) {
+      Long limit = termination.memoryLimit();
       return List.of(
           limit == null
               ? "docker service update --reserve-memory BYTES "

@@ -10,7 +10,7 @@ import io.skep.model.SlotData;
 import io.skep.model.display.PlainText;
 import io.skep.model.spec.node.Maintenance;
 import io.skep.model.spec.node.NodeRole;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.List;
@@ -23,18 +23,18 @@ final class NodeRemedies {
   private NodeRemedies() {}
 
   /** Returns the commands for the first node that the client may see and that takes no tasks. */
-  static Optional<List<String>> ofFirst(WhyContext context, Stream<NodeId> nodes) {
+  static Optional<List<String>> forFirstUnavailable(WhyContext context, Stream<NodeId> nodes) {
     return nodes
         .flatMap(
             id ->
                 context
-                    .node(id)
+                    .readableNode(id)
                     .filter(node -> !isGone(node))
                     .filter(
                         node ->
                             !node.isReady()
                                 || !node.isActive()
-                                || SickNodes.preventingStart(node, true).findAny().isPresent())
+                                || BlockedNodes.preventingStart(node, true).findAny().isPresent())
                     .map(node -> of(context.view(), id, node))
                     .stream())
         .findFirst();
@@ -119,6 +119,7 @@ final class NodeRemedies {
   /** Whether the node is out of the swarm, so that starting its daemon would not help. */
   private static boolean isGone(Node node) {
     String message = node.status().message();
-    return NodeStatus.LEFT.equals(message) || NodeStatus.LEFT_BY_RESTORE.equals(message);
+    return NodeStatus.LEFT_SWARM_MESSAGE.equals(message)
+        || NodeStatus.OMITTED_BY_RESTORE.equals(message);
   }
 }

@@ -1,7 +1,7 @@
 package io.skep.diagnosis.why;
 
 import io.skep.audit.history.DisplayNames;
-import io.skep.audit.history.LastRolledOut;
+import io.skep.audit.history.LastGoodRevision;
 import io.skep.audit.history.RepeatedSpecs;
 import io.skep.audit.history.Revision;
 import io.skep.audit.undo.References;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands that {@code skep why} suggests for a service that the client may read. */
 record ServiceRemedies(WhyContext context, ServiceId id) {
   /** Returns the commands for the health verdict of a service or slot; none if it is healthy. */
-  List<String> of(HealthVerdict verdict) {
+  List<String> forVerdict(HealthVerdict verdict) {
     String name = service().name();
     if (verdict.isStopped()) {
       return List.of("skep start " + name);
@@ -55,7 +55,8 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
           Stream.concat(
                   verdict.code().equals(DataFault.MISSING)
                       ? Stream.empty()
-                      : of(ServiceHealth.ofTasks(context.view(), id, context.now()).verdict())
+                      : forVerdict(
+                          ServiceHealth.ofTasks(context.view(), id, context.now()).verdict())
                           .stream(),
                   DataFault.of(context.view(), name).stream()
                       .limit(1)
@@ -73,21 +74,21 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
               "skep revisions "
                   + name
                   + "  # shows the update that failed; correct it and send it again");
-      case "no-node" -> ofNoMatchingNode(service().spec().taskTemplate(), Optional.empty());
+      case "no-node" -> forNoMatchingNode(service().spec().taskTemplate(), Optional.empty());
       case "restarting", "job-running" ->
           task == null
               ? List.of(listTasksCommand())
-              : ofNode(task)
+              : forNode(task)
                   .orElseGet(
                       () ->
                           afterFailure(
-                              task, !service().hasSettled() || !FailureRemedies.hasRun(task)));
+                              task, !service().hasNoOpenUpdate() || !FailureRemedies.hasRun(task)));
       default -> {
         List<String> commands =
             new ArrayList<>(
                 taskId == null || task == null
-                    ? withRollback(List.of(listTasksCommand()), service().hasPaused())
-                    : ofCurrentTask(taskId, task));
+                    ? withRollback(List.of(listTasksCommand()), service().hasPausedUpdate())
+                    : forCurrentTask(taskId, task));
         if (Set.of("gave-up", "job-failed").contains(verdict.code())
             && commands.stream()
                 .noneMatch(
@@ -101,19 +102,19 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   /** Returns the commands for a task that failed or waits, even if it has been replaced. */
-  List<String> ofTask(TaskId taskId, Task task) {
+  List<String> forTask(TaskId taskId, Task task) {
     boolean isCurrent =
         task.isRunnable()
             || (task.hasFailed(service().spec())
                 && hasCurrentSpec(task)
                 && context.verdict(id).needsAttention());
     return isCurrent
-        ? ofCurrentTask(taskId, task)
+        ? forCurrentTask(taskId, task)
         : List.of("skep why " + service().name() + "  # shows how the service is now");
   }
 
-  private List<String> ofCurrentTask(TaskId taskId, Task task) {
-    if (task.lacksNode()) {
+  private List<String> forCurrentTask(TaskId taskId, Task task) {
+    if (task.failedToSchedule()) {
       Optional<NodeId> lastNode =
           SlotHistory.of(context.view(), id, _ -> true).stream()
               .filter(slot -> slot.slot().equals(Slot.of(context.view(), task)))
@@ -125,17 +126,17 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                       + DisplayNames.shortId(taskId.value())
                       + "  # shows what each node lacks"),
               (task.status().isWaiting()
-                      ? ofMissingDataHost(task, lastNode)
-                      : ofUnplaceable(task, lastNode))
+                      ? forMissingDataHost(task, lastNode)
+                      : forUnplaceable(task, lastNode))
                   .stream())
           .toList();
     }
     if (task.hasFailed(service().spec())) {
       return afterFailure(task, true);
     }
-    return ofNode(task)
-        .or(() -> ofUnkillable(task))
-        .or(() -> ofLostVolume(task))
+    return forNode(task)
+        .or(() -> forUnkillable(task))
+        .or(() -> forLostVolume(task))
         .or(
             () ->
                 task.volumes().stream()
@@ -149,18 +150,18 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                         FailureRemedies.hasRun(task)
                             ? FailureRemedies.inspectCommand(context.view(), task)
                             : listTasksCommand()),
-                    service().hasPaused()));
+                    service().hasPausedUpdate()));
   }
 
   /**
    * For a task that waits for the node with its data, its "home", which {@code isNamed} if only a
    * label names it and no task has run there. Remedies that keep the data come last.
    */
-  private List<String> ofMissingDataHost(Task task, Optional<NodeId> lastNode) {
+  private List<String> forMissingDataHost(Task task, Optional<NodeId> lastNode) {
     List<String> commands = new ArrayList<>();
-    Optional<SlotData.Home> dataHost = new LocalData(context.view()).awaitedHome(task);
+    Optional<SlotData.Home> dataHost = new LocalData(context.view()).awaitedDataNode(task);
     dataHost.filter(it -> !it.isNamed()).ifPresent(_ -> commands.add(abandonDataCommand(task)));
-    NodeRemedies.ofFirst(context, lastNode.stream())
+    NodeRemedies.forFirstUnavailable(context, lastNode.stream())
         .or(
             () ->
                 dataHost
@@ -174,24 +175,26 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     return commands;
   }
 
-  private Optional<List<String>> ofLostVolume(Task task) {
+  private Optional<List<String>> forLostVolume(Task task) {
     return Optional.of(List.of(abandonDataCommand(task)))
         .filter(_ -> task.status().hasMissingData());
   }
 
   private String abandonDataCommand(Task task) {
-    return context.view().allows(Feature.VOLUME_RECORDS)
+    return context.view().supports(Feature.VOLUME_RECORDS)
         ? DataFault.lossRemedy(new LocalData(context.view()), service().name(), task.slotName())
         : "docker service update --label-add %s=0s %s  # only if the data are lost: starts with an empty volume, into which you restore a backup"
             .formatted(DataPolicy.LABEL, service().name());
   }
 
-  private Optional<List<String>> ofUnkillable(Task task) {
+  private Optional<List<String>> forUnkillable(Task task) {
     return Optional.ofNullable(task.nodeId())
         .filter(_ -> String.valueOf(task.status().err()).contains("did not receive an exit event"))
         .map(
             node ->
-                context.node(node).isPresent() ? ShellWords.node(context.view(), node) : "its node")
+                context.readableNode(node).isPresent()
+                    ? ShellWords.node(context.view(), node)
+                    : "its node")
         .map(
             host ->
                 List.of(
@@ -201,24 +204,24 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   /** Suggests repairing the task's node, unless it is drained or paused, or the task failed. */
-  private Optional<List<String>> ofNode(Task task) {
-    return NodeRemedies.ofFirst(
+  private Optional<List<String>> forNode(Task task) {
+    return NodeRemedies.forFirstUnavailable(
         context,
         Optional.ofNullable(task.nodeId()).stream()
             .filter(
                 node ->
                     !task.hasFailed(service().spec())
-                        && context.node(node).filter(Node::isActive).isPresent()));
+                        && context.readableNode(node).filter(Node::isActive).isPresent()));
   }
 
-  private List<String> ofUnplaceable(Task task, Optional<NodeId> lastNode) {
-    if (ConstraintMatches.of(context.view(), task.spec()).fitting() == 0) {
-      return ofNoMatchingNode(task.spec(), lastNode);
+  private List<String> forUnplaceable(Task task, Optional<NodeId> lastNode) {
+    if (ConstraintMatches.of(context.view(), task.spec()).matching() == 0) {
+      return forNoMatchingNode(task.spec(), lastNode);
     }
     String error = String.valueOf(task.status().err());
     String name = service().name();
     long running = ServiceHealth.of(context.view(), id, context.now()).running();
-    return ofSuitableNode(task.spec(), lastNode)
+    return forSuitableNode(task.spec(), lastNode)
         .orElseGet(
             () ->
                 withRollback(
@@ -228,7 +231,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                                 + name
                                 + "  # reserve less, or add a node")
                         : running > 0
-                                && service().hasSettled()
+                                && service().hasNoOpenUpdate()
                                 && service().spec().replicas().isPresent()
                             ? List.of(
                                 "docker service scale "
@@ -237,12 +240,12 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                                     + running
                                     + "  # or add a node")
                             : List.of(),
-                    !service().hasSettled()));
+                    !service().hasNoOpenUpdate()));
   }
 
   /** For a spec whose constraints no ready and active node meets. */
-  private List<String> ofNoMatchingNode(@Nullable TaskSpec spec, Optional<NodeId> lastNode) {
-    return ofSuitableNode(spec, lastNode)
+  private List<String> forNoMatchingNode(@Nullable TaskSpec spec, Optional<NodeId> lastNode) {
+    return forSuitableNode(spec, lastNode)
         .orElseGet(
             () ->
                 withRollback(
@@ -252,13 +255,13 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                         .findFirst()
                         .map(List::of)
                         .orElse(List.of("docker node ls")),
-                    !service().hasSettled()));
+                    !service().hasNoOpenUpdate()));
   }
 
-  private Optional<List<String>> ofSuitableNode(
+  private Optional<List<String>> forSuitableNode(
       @Nullable TaskSpec spec, Optional<NodeId> lastNode) {
     // If available nodes meet the constraints, suspect only the last node or an unhealthy one.
-    boolean noneAvailable = ConstraintMatches.of(context.view(), spec).fitting() == 0;
+    boolean noneAvailable = ConstraintMatches.of(context.view(), spec).matching() == 0;
     Stream<NodeId> nodes =
         Stream.concat(
             lastNode.stream(),
@@ -268,17 +271,17 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                     node ->
                         noneAvailable
                             || context
-                                .node(node)
+                                .readableNode(node)
                                 .filter(it -> it.isReady() && it.isActive())
                                 .isPresent()));
     Placement placement = spec == null ? null : spec.placement();
-    return NodeRemedies.ofFirst(
+    return NodeRemedies.forFirstUnavailable(
         context,
         nodes.filter(
             node ->
                 context
-                    .node(node)
-                    .filter(it -> Eligibility.meets(node, it, placement))
+                    .readableNode(node)
+                    .filter(it -> Eligibility.meetsConstraints(node, it, placement))
                     .isPresent()));
   }
 
@@ -296,9 +299,9 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     FailureRemedies remedies = FailureRemedies.of(context.view(), task, service());
     List<String> commands = new ArrayList<>(remedies.fixes());
     if (mayRollBack && hasCurrentSpec(task)) {
-      rollback(remedies.avoids())
+      rollback(remedies.avoidsFailure())
           .ifPresent(
-              command -> commands.add(service().hasSettled() ? 0 : commands.size(), command));
+              command -> commands.add(service().hasNoOpenUpdate() ? 0 : commands.size(), command));
     }
     if (remedies.fixes().isEmpty()) {
       commands.addFirst(FailureRemedies.inspectCommand(context.view(), task));
@@ -310,8 +313,8 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     return helps ? Stream.concat(others.stream(), rollback(_ -> true).stream()).toList() : others;
   }
 
-  private boolean hasNode(TaskSpec spec) {
-    return ConstraintMatches.of(context.view(), spec).fitting() > 0;
+  private boolean hasMatchingNode(TaskSpec spec) {
+    return ConstraintMatches.of(context.view(), spec).matching() > 0;
   }
 
   /** Whether a revision whose rollout never finished was failing when it was replaced. */
@@ -321,7 +324,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
         .flatMap(all -> all.get(revision.number() + 1))
         .filter(
             successor ->
-                revision.outcome() == null
+                revision.rolloutStatus() == null
                     && successor.index() > context.history().lastArchivedIndex())
         .filter(
             successor -> {
@@ -343,13 +346,13 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
    * Returns a rollback to a revision that can run and avoids the failure, or a command to watch the
    * stack's deployment in progress. An unscheduled job gets none, to not rerun an old migration.
    */
-  private Optional<String> rollback(Predicate<TaskSpec> avoids) {
+  private Optional<String> rollback(Predicate<TaskSpec> avoidsFailure) {
     ServiceSpec spec = service().spec();
-    if (spec.runsToCompletion() && !Schedule.isRequested(spec)) {
+    if (spec.runsToCompletion() && !Schedule.isSetOn(spec)) {
       return Optional.empty();
     }
     return spec.label(StackSpec.NAMESPACE)
-        .flatMap(context.view().shared().deployments()::underWay)
+        .flatMap(context.view().shared().deployments()::inProgress)
         .filter(
             each ->
                 context
@@ -357,21 +360,21 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                     .shared()
                     .deployments()
                     .get(each)
-                    .filter(it -> context.visibility().sight().canSee(it.topic()))
+                    .filter(it -> context.visibility().permissions().canSee(it.accessScope()))
                     .isPresent())
         .map(DeploymentDiagnosis::watchCommand)
         .or(
             () ->
                 context
                     .revisions(id)
-                    .flatMap(all -> LastRolledOut.otherThan(all, spec))
+                    .flatMap(all -> LastGoodRevision.otherThan(all, spec))
                     .filter(
                         good ->
                             context.canRead(good.spec())
                                 && References.allExist(context.view(), good.spec())
                                 && !wasFailing(good)
                                 && Optional.ofNullable(good.spec().taskTemplate()).stream()
-                                    .allMatch(avoids.and(this::hasNode)))
+                                    .allMatch(avoidsFailure.and(this::hasMatchingNode)))
                     .map(
                         good ->
                             "skep rollback " + service().name() + " --revision " + good.number()));
@@ -387,6 +390,6 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   private Service service() {
-    return context.service(id).orElseThrow();
+    return context.readableService(id).orElseThrow();
   }
 }

@@ -33,7 +33,7 @@ public final class StackDiagnosis {
     this.name = name;
     for (ServiceId id : context.view().services().keySet()) {
       context
-          .service(id)
+          .readableService(id)
           .filter(it -> it.spec().label(StackSpec.NAMESPACE).filter(name::equals).isPresent())
           .ifPresent(it -> ids.put(it.name(), id));
     }

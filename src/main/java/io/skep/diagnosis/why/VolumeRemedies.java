@@ -22,7 +22,7 @@ final class VolumeRemedies {
                 it ->
                     context
                         .visibility()
-                        .sight()
+                        .permissions()
                         .canSeeObject(Kind.CLUSTER_VOLUME, it.spec().labels()))
             .orElse(null);
     if (volume == null || VolumeWaits.problems(context.view(), id).isEmpty()) {
@@ -34,7 +34,8 @@ final class VolumeRemedies {
               + ShellWords.quoted(volume.name())
               + "  # resume it only when no node of the old swarm uses it");
     }
-    return NodeRemedies.ofFirst(context, volume.attachments().stream().map(Attachment::node))
+    return NodeRemedies.forFirstUnavailable(
+            context, volume.attachments().stream().map(Attachment::node))
         .orElse(
             List.of("skep doctor  # checks the drivers, on the leader and on the volume's node"));
   }

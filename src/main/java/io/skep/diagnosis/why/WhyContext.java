@@ -13,7 +13,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.limit.Limits;
 import io.skep.model.spec.ServiceSpec;
 import io.skep.state.LoggedEvent;
@@ -38,7 +38,7 @@ public record WhyContext(
     EventHistory history,
     LongFunction<SwarmView> viewBefore,
     EventVisibility visibility,
-    Masking masking,
+    SecretMasking masking,
     Limits limits) {
   /** Returns the views before the events of a cause chain, as the client may see them. */
   public LongFunction<SwarmView> viewsBefore(List<LoggedEvent> chain) {
@@ -47,7 +47,7 @@ public record WhyContext(
       return chain.stream()
           .filter(event -> event.index() == index)
           .findFirst()
-          .map(event -> visibility.baselineFor(unfiltered, event))
+          .map(event -> visibility.visibleStateBefore(unfiltered, event))
           .orElse(unfiltered);
     };
   }
@@ -59,15 +59,15 @@ public record WhyContext(
         : visibility.visibleEvents(chain);
   }
 
-  Optional<Service> service(ServiceId id) {
+  Optional<Service> readableService(ServiceId id) {
     return view.service(id).map(Versioned::value).filter(it -> canRead(it.spec()));
   }
 
-  Optional<Node> node(@Nullable NodeId id) {
+  Optional<Node> readableNode(@Nullable NodeId id) {
     return Optional.ofNullable(id)
         .flatMap(view::node)
         .map(Versioned::value)
-        .filter(it -> visibility.sight().canSeeObject(Kind.NODE, it.spec().labels()));
+        .filter(it -> visibility.permissions().canSeeObject(Kind.NODE, it.spec().labels()));
   }
 
   Optional<Task> task(@Nullable TaskId id) {
@@ -75,7 +75,7 @@ public record WhyContext(
   }
 
   boolean canRead(ServiceSpec spec) {
-    return visibility.sight().canSeeObject(Kind.SERVICE, spec.labels());
+    return visibility.permissions().canSeeObject(Kind.SERVICE, spec.labels());
   }
 
   HealthVerdict verdict(ServiceId id) {

@@ -87,7 +87,7 @@ public sealed interface AccessEvent {
   /** Returns the feature that the swarm's storage format must support to write the event. */
   static Feature featureOf(AccessEvent event) {
     if (event instanceof OfApproval && !(event instanceof RequestApproved)) {
-      return Feature.APPROVAL_ENDS; // Approvals can be rejected, withdrawn and used up.
+      return Feature.ENDING_APPROVALS; // Approvals can be rejected, withdrawn and used up.
     }
     return event instanceof ClientCaReplaced ? Feature.CLIENT_CA_ROTATION : Feature.ACCESS_CONTROL;
   }

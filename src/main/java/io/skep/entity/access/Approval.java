@@ -27,9 +27,9 @@ public record Approval(
     State state,
     String endedBy,
     String reason) {
-  static final Duration PENDING = Duration.ofDays(1);
+  static final Duration PENDING_TIMEOUT = Duration.ofDays(1);
 
-  static final Duration APPROVED = Duration.ofHours(1);
+  static final Duration APPROVED_TIMEOUT = Duration.ofHours(1);
 
   public enum State {
     PENDING,
@@ -45,7 +45,7 @@ public record Approval(
   }
 
   static Approval of(ApprovalRequested asked) {
-    return new Approval(asked, null, asked.time().plus(PENDING), State.PENDING, "", "");
+    return new Approval(asked, null, asked.time().plus(PENDING_TIMEOUT), State.PENDING, "", "");
   }
 
   /** Whether the request may still be executed, immediately or once it is approved. */
@@ -55,7 +55,7 @@ public record Approval(
 
   Approval after(RequestApproved event) {
     return new Approval(
-        asked, event.approver(), event.time().plus(APPROVED), State.APPROVED, "", "");
+        asked, event.approver(), event.time().plus(APPROVED_TIMEOUT), State.APPROVED, "", "");
   }
 
   Approval after(RequestRejected event) {

@@ -21,13 +21,13 @@ final class ApprovalRules {
 
   private ApprovalRules() {}
 
-  static Decision<AccessEvent> request(Policy state, ApprovalRequested requested) {
-    if (state.approval(requested.id(), requested.time()).filter(Approval::isOpen).isPresent()) {
+  static Decision<AccessEvent> request(Policy policy, ApprovalRequested requested) {
+    if (policy.approval(requested.id(), requested.time()).filter(Approval::isOpen).isPresent()) {
       return Decision.noChange();
     }
     // asked() is the event that opened the approval; its subject is the requesting client.
     long pending =
-        state.approvals().values().stream()
+        policy.approvals().values().stream()
             .filter(
                 each ->
                     each.state() == State.PENDING
@@ -39,9 +39,9 @@ final class ApprovalRules {
         : refuse(Code.FAILED_PRECONDITION, pending + " of your requests wait for approval already");
   }
 
-  static Decision<AccessEvent> approve(Policy state, RequestApproved approved) {
+  static Decision<AccessEvent> approve(Policy policy, RequestApproved approved) {
     return ifOpen(
-        state,
+        policy,
         approved.id(),
         approved.time(),
         open -> {
@@ -52,7 +52,7 @@ final class ApprovalRules {
         });
   }
 
-  static Decision<AccessEvent> reject(Policy state, RequestRejected rejected) {
+  static Decision<AccessEvent> reject(Policy policy, RequestRejected rejected) {
     if (rejected.reason().length() > MAX_REASON_LENGTH) {
       return refuse(
           Code.INVALID_ARGUMENT,
@@ -60,7 +60,7 @@ final class ApprovalRules {
               .formatted(rejected.reason().length(), MAX_REASON_LENGTH));
     }
     return ifOpen(
-        state,
+        policy,
         rejected.id(),
         rejected.time(),
         open ->
@@ -69,16 +69,16 @@ final class ApprovalRules {
                 : Decision.accept(rejected));
   }
 
-  static Decision<AccessEvent> withdraw(Policy state, ApprovalWithdrawn withdrawn) {
-    return ifOpen(state, withdrawn.id(), withdrawn.time(), open -> Decision.accept(withdrawn));
+  static Decision<AccessEvent> withdraw(Policy policy, ApprovalWithdrawn withdrawn) {
+    return ifOpen(policy, withdrawn.id(), withdrawn.time(), open -> Decision.accept(withdrawn));
   }
 
-  static Decision<AccessEvent> use(Policy state, ApprovalUsed used) {
-    if (isUsedBy(state, used.id(), used.attempt())) {
+  static Decision<AccessEvent> use(Policy policy, ApprovalUsed used) {
+    if (isUsedBy(policy, used.id(), used.attempt())) {
       return Decision.noChange();
     }
     return ifOpen(
-        state,
+        policy,
         used.id(),
         used.time(),
         open ->
@@ -88,14 +88,14 @@ final class ApprovalRules {
   }
 
   /** Makes an approval valid again after the attempt that used it was refused by the engine. */
-  static Decision<AccessEvent> reopen(Policy state, ApprovalReturned returned) {
-    return isUsedBy(state, returned.id(), returned.attempt())
+  static Decision<AccessEvent> reopen(Policy policy, ApprovalReturned returned) {
+    return isUsedBy(policy, returned.id(), returned.attempt())
         ? Decision.accept(returned)
         : Decision.noChange();
   }
 
-  private static boolean isUsedBy(Policy state, String id, String attempt) {
-    Approval approval = state.approvals().get(id);
+  private static boolean isUsedBy(Policy policy, String id, String attempt) {
+    Approval approval = policy.approvals().get(id);
     return approval != null && approval.state() == State.USED && approval.endedBy().equals(attempt);
   }
 
@@ -104,8 +104,8 @@ final class ApprovalRules {
   }
 
   private static Decision<AccessEvent> ifOpen(
-      Policy state, String id, Instant now, Function<Approval, Decision<AccessEvent>> decision) {
-    Approval approval = state.approval(id, now).orElse(null);
+      Policy policy, String id, Instant now, Function<Approval, Decision<AccessEvent>> decision) {
+    Approval approval = policy.approval(id, now).orElse(null);
     if (approval == null) {
       return refuse(Code.NOT_FOUND, "request " + id + " not found, or expired");
     }

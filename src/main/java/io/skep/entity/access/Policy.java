@@ -108,7 +108,7 @@ public record Policy(
    * swarm.
    */
   public boolean needsApproval(Action action, Supplier<Stream<Map<String, String>>> labels) {
-    if (ca == null || UNPROTECTED_VERBS.contains(action.verb()) || !action.kind().isShared()) {
+    if (ca == null || UNPROTECTED_VERBS.contains(action.verb()) || !action.kind().isSwarmScoped()) {
       return false;
     }
     return action.kind() == Kind.ACCESS
@@ -139,7 +139,7 @@ public record Policy(
   }
 
   private static Rights parseStored(List<String> rules) {
-    return new Rights(rules.stream().map(Rule::stored).toList());
+    return new Rights(rules.stream().map(Rule::parseStored).toList());
   }
 
   /** Whether these labels make the updates of a service need approval. */

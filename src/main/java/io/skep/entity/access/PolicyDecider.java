@@ -1,7 +1,7 @@
 package io.skep.entity.access;
 
 import io.skep.access.Rule;
-import io.skep.access.UselessRules;
+import io.skep.access.UnmatchableRules;
 import io.skep.entity.Decider;
 import io.skep.entity.access.AccessEvent.AccessEnabled;
 import io.skep.entity.access.AccessEvent.ApprovalRequested;
@@ -58,7 +58,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
               ? Decision.accept(command)
               : refuse(Code.NOT_FOUND, "credential " + id + " not found");
       case ProtectionChanged(List<String> rules) ->
-          ifValid(rules, UselessRules::checkProtectionRule, command);
+          ifValid(rules, UnmatchableRules::checkProtectionRule, command);
       case ApprovalRequested requested -> ApprovalRules.request(state, requested);
       case RequestApproved approved -> ApprovalRules.approve(state, approved);
       case RequestRejected rejected -> ApprovalRules.reject(state, rejected);
@@ -78,7 +78,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       return refuse(Code.FAILED_PRECONDITION, "role " + role.role() + " is in use");
     }
     return role.role().matches(NAME_PATTERN)
-        ? ifValid(role.rules(), UselessRules::checkRoleRule, role)
+        ? ifValid(role.rules(), UnmatchableRules::checkRoleRule, role)
         : badName(role.role());
   }
 
@@ -134,11 +134,11 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         approvals.clear();
       }
       // Rule.stored parses leniently, because replaying an event must not fail.
-      case RoleDefined e -> roles.put(e.role(), e.rules().stream().map(Rule::stored).toList());
+      case RoleDefined e -> roles.put(e.role(), e.rules().stream().map(Rule::parseStored).toList());
       case RolesGranted e -> grants.put(e.subject(), e.roles());
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
       case CredentialRevoked e -> credentials.values().removeIf(each -> each.id().equals(e.id()));
-      case ProtectionChanged e -> protection = e.rules().stream().map(Rule::stored).toList();
+      case ProtectionChanged e -> protection = e.rules().stream().map(Rule::parseStored).toList();
       case ApprovalRequested e -> approvals.put(e.id(), Approval.of(e));
       case RequestApproved e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));

@@ -51,13 +51,13 @@ public record Cluster(
     Instant updatedAt) {
   /** A {@code defaults} of 0 means release 0.4.0, the only one that stored states without it. */
   public Cluster {
-    defaults = defaults == 0 ? Release.FOURTH.format() : defaults;
+    defaults = defaults == 0 ? Release.V0_4.format() : defaults;
     passes = Immutable.sortedOrEmpty(passes);
     branches = List.copyOf(branches);
   }
 
   static Cluster initialized(SwarmInitialized event, Instant now) {
-    int format = Objects.requireNonNullElse(event.format(), Release.FIRST.format());
+    int format = Objects.requireNonNullElse(event.format(), Release.V0_1.format());
     return new Cluster(
         event.id(),
         event.spec(),
@@ -100,7 +100,7 @@ public record Cluster(
    * Returns the index of the last event that this swarm shares with another one which may still be
    * running; 0 if it was not restored as a separate swarm.
    */
-  public long separatedAfter() {
+  public long forkIndex() {
     return branches.stream().filter(Branch::separate).mapToLong(Branch::after).max().orElse(0);
   }
 
@@ -224,7 +224,7 @@ public record Cluster(
   Cluster upgradedTo(int newFormat) {
     // Up to release 0.4.0, an upgrade also changed the defaults.
     return withSameRevision(
-        passes, newFormat, newFormat <= Release.FOURTH.format() ? newFormat : defaults, branches);
+        passes, newFormat, newFormat <= Release.V0_4.format() ? newFormat : defaults, branches);
   }
 
   /** Returns a copy that uses the defaults of the release with this format. */

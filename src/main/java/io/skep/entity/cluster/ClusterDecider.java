@@ -85,7 +85,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
     }
     switch (command.root()) {
       case null -> {}
-      case RootChange.GoOver next -> events.add(new RootRotationStarted(next.rotation()));
+      case RootChange.Rotate next -> events.add(new RootRotationStarted(next.rotation()));
       case RootChange.Keep keep -> events.add(new RootKept(keep.caKey()));
     }
     return new Decision.Accepted<>(events);

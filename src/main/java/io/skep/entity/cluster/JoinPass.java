@@ -27,7 +27,7 @@ public record JoinPass(
   }
 
   /** Whether the token is neither expired nor used up. */
-  public boolean isOpen(Instant now) {
+  public boolean isUsable(Instant now) {
     return now.isBefore(expiresAt) && usedBy.size() < uses;
   }
 

@@ -49,7 +49,7 @@ final class JoinPasses {
     if (pass.usedBy().contains(command.node())) {
       return Decision.noChange();
     }
-    return pass.isOpen(command.now())
+    return pass.isUsable(command.now())
         ? Decision.accept(new JoinPassUsed(pass.id(), command.node()))
         : Decision.refuse(new InvalidJoinToken());
   }

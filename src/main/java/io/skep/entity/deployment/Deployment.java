@@ -48,7 +48,7 @@ public record Deployment(
   }
 
   /** Returns the kind, labels and owner that decide which clients may see the deployment. */
-  public Topic topic() {
+  public Topic accessScope() {
     return new Topic(Kind.SERVICE, labels, origin.principal().subject());
   }
 }

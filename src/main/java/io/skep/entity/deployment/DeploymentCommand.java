@@ -18,5 +18,6 @@ public sealed interface DeploymentCommand {
   record FailDeployment(DeploymentFailed failure) implements DeploymentCommand {}
 
   /** Ends it. The keys of the discarded secrets and configs (by persistence ID) are destroyed. */
-  record EndDeployment(boolean back, List<String> discarded) implements DeploymentCommand {}
+  record EndDeployment(boolean isRollback, List<String> discardedIds)
+      implements DeploymentCommand {}
 }

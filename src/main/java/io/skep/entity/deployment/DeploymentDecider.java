@@ -30,61 +30,63 @@ import org.jspecify.annotations.Nullable;
 public record DeploymentDecider(String id)
     implements Decider<DeploymentCommand, DeploymentEvent, Deployment> {
   @Override
-  public Decision<DeploymentEvent> decide(@Nullable Deployment state, DeploymentCommand command) {
-    if (state == null) {
+  public Decision<DeploymentEvent> decide(
+      @Nullable Deployment deployment, DeploymentCommand command) {
+    if (deployment == null) {
       return command instanceof StartDeployment start
           ? Decision.accept(start.started())
           : Decision.refuse(new NotFound(EntityKind.DEPLOYMENT, id));
     }
-    if (state.state().hasEnded()) {
+    if (deployment.state().hasEnded()) {
       return command instanceof CancelDeployment
-          ? Decision.refuse(new DeploymentRejection.AlreadyEnded(id, state.state()))
+          ? Decision.refuse(new DeploymentRejection.AlreadyEnded(id, deployment.state()))
           : Decision.noChange();
     }
     return switch (command) {
       case StartDeployment _ -> Decision.noChange();
-      case CancelDeployment cancel -> cancel(state, cancel);
-      case FailDeployment fail -> acceptIf(!state.hasFailed(), fail.failure());
+      case CancelDeployment cancel -> cancel(deployment, cancel);
+      case FailDeployment fail -> acceptIf(!deployment.hasFailed(), fail.failure());
       case FinishStep(StepFinished step) ->
           acceptIf(
-              step.back() == state.hasFailed()
-                  && state.finishedStep(step.object(), step.back()).isEmpty(),
+              step.back() == deployment.hasFailed()
+                  && deployment.finishedStep(step.object(), step.back()).isEmpty(),
               step);
       case EndDeployment end ->
           acceptIf(
-              end.back() == state.hasFailed(),
-              new DeploymentEnded(outcome(state), end.discarded()));
+              end.isRollback() == deployment.hasFailed(),
+              new DeploymentEnded(outcome(deployment), end.discardedIds()));
     };
   }
 
-  private static Decision<DeploymentEvent> cancel(Deployment state, CancelDeployment cancel) {
+  private static Decision<DeploymentEvent> cancel(Deployment deployment, CancelDeployment cancel) {
     List<DeploymentEvent> events = new ArrayList<>();
-    if (!cancel.rollback() && !state.abandoned()) {
+    if (!cancel.rollback() && !deployment.abandoned()) {
       // Stored before the failure, so that no rollback begins between the two events.
       events.add(new DeploymentAbandoned());
     }
-    if (!state.hasFailed()) {
+    if (!deployment.hasFailed()) {
       events.add(new DeploymentFailed(cancel.reason(), null));
     }
     return new Decision.Accepted<>(events);
   }
 
-  private static DeploymentState outcome(Deployment state) {
-    if (!state.hasFailed()) {
+  private static DeploymentState outcome(Deployment deployment) {
+    if (!deployment.hasFailed()) {
       // Stopping a stack skips nodes that are down, but then counts as failed.
-      return state.spec().operation() == Operation.STOP
-              && state.finished().stream().anyMatch(step -> step.problem() != null)
+      return deployment.spec().operation() == Operation.STOP
+              && deployment.finished().stream().anyMatch(step -> step.problem() != null)
           ? DeploymentState.FAILED
           : DeploymentState.SUCCEEDED;
     }
-    return state.skipsRollback()
-            || state.finished().stream().anyMatch(step -> step.back() && step.problem() != null)
+    return deployment.skipsRollback()
+            || deployment.finished().stream()
+                .anyMatch(step -> step.back() && step.problem() != null)
         ? DeploymentState.FAILED
         : DeploymentState.ROLLED_BACK;
   }
 
   @Override
-  public Deployment apply(@Nullable Deployment state, DeploymentEvent event, Meta meta) {
+  public Deployment apply(@Nullable Deployment deployment, DeploymentEvent event, Meta meta) {
     if (event instanceof DeploymentStarted it) {
       return new Deployment(
           it.spec(),
@@ -97,26 +99,26 @@ public record DeploymentDecider(String id)
           null,
           false);
     }
-    if (state == null) {
+    if (deployment == null) {
       throw new IllegalStateException("deployment " + id + ": starts with " + event);
     }
     DeploymentState next =
         switch (event) {
           case DeploymentFailed _ -> DeploymentState.ROLLING_BACK;
           case DeploymentEnded ended -> ended.outcome();
-          case DeploymentStarted _, StepFinished _, DeploymentAbandoned _ -> state.state();
+          case DeploymentStarted _, StepFinished _, DeploymentAbandoned _ -> deployment.state();
         };
     return new Deployment(
-        state.spec(),
-        state.labels(),
-        next.hasEnded() ? state.changes().summary() : state.changes(),
-        state.origin(),
+        deployment.spec(),
+        deployment.labels(),
+        next.hasEnded() ? deployment.changes().withoutSpecs() : deployment.changes(),
+        deployment.origin(),
         meta.time(),
         next,
         event instanceof StepFinished step
-            ? Stream.concat(state.finished().stream(), Stream.of(step)).toList()
-            : state.finished(),
-        event instanceof DeploymentFailed failed ? failed : state.failure(),
-        state.abandoned() || event instanceof DeploymentAbandoned);
+            ? Stream.concat(deployment.finished().stream(), Stream.of(step)).toList()
+            : deployment.finished(),
+        event instanceof DeploymentFailed failed ? failed : deployment.failure(),
+        deployment.abandoned() || event instanceof DeploymentAbandoned);
   }
 }

@@ -35,7 +35,7 @@ public record StackChanges(
 
   /** A network, secret, config or cluster volume. */
   public record SharedObject(EntityKind kind, String id, String name) {
-    public String stepName() {
+    public String kindAndName() {
       return kind + " " + name;
     }
 
@@ -132,7 +132,7 @@ public record StackChanges(
    * Returns what is retained after the deployment ends: the action for each service, and the
    * volumes and containers, which outlive the deployment.
    */
-  StackChanges summary() {
+  StackChanges withoutSpecs() {
     return new StackChanges(
         List.of(),
         List.of(),

@@ -8,7 +8,7 @@ public sealed interface MoveCommand {
   record FinishPhase(MoveEvent.Step step) implements MoveCommand {}
 
   /** Ends the move as failed after the swarm was restored from a backup. */
-  record ForgetMove() implements MoveCommand {}
+  record FailAfterRestore() implements MoveCommand {}
 
   /** Aborts the move; volumes that have already moved stay on their new nodes. */
   record AbandonMove(String reason) implements MoveCommand {}

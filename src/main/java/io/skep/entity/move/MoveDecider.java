@@ -33,7 +33,7 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
     }
     return switch (command) {
       case StartMove _ -> Decision.noChange();
-      case MoveCommand.ForgetMove _ ->
+      case MoveCommand.FailAfterRestore _ ->
           Decision.acceptIf(!state.phase().hasEnded(), new MoveEvent.MoveForgotten());
       case FinishPhase(MoveEvent.OldCopyKept kept) ->
           Decision.acceptIf(

@@ -44,7 +44,7 @@ public record Node(
   /** Returns the Skep release that the node last ran; 0.1.0 did not report its version. */
   public Release release() {
     Release reported = description == null ? null : description.release();
-    return reported == null ? Release.FIRST : reported;
+    return reported == null ? Release.V0_1 : reported;
   }
 
   public Optional<NodeCondition> condition(NodeCondition.Type type) {

@@ -32,8 +32,8 @@ public sealed interface NodeCommand {
   record UpdateNode(NodeSpec spec, long expectedRevision) implements NodeCommand {}
 
   /** Records that the node has repaired network settings that were changed outside Skep. */
-  record ReportRepairs(List<String> repairs) implements NodeCommand {
-    public ReportRepairs {
+  record ReportNetworkRepairs(List<String> repairs) implements NodeCommand {
+    public ReportNetworkRepairs {
       repairs = List.copyOf(repairs);
     }
   }

@@ -4,7 +4,7 @@ import io.skep.entity.Decider;
 import io.skep.entity.node.NodeCommand.DescribeNode;
 import io.skep.entity.node.NodeCommand.JoinNode;
 import io.skep.entity.node.NodeCommand.RemoveNode;
-import io.skep.entity.node.NodeCommand.ReportRepairs;
+import io.skep.entity.node.NodeCommand.ReportNetworkRepairs;
 import io.skep.entity.node.NodeCommand.SetManagerStatus;
 import io.skep.entity.node.NodeCommand.SetNodeAddress;
 import io.skep.entity.node.NodeCommand.SetNodeConditions;
@@ -20,7 +20,7 @@ import io.skep.entity.node.NodeEvent.NodeStatusChanged;
 import io.skep.entity.node.NodeEvent.NodeUpdated;
 import io.skep.entity.node.NodeRejection.IsManager;
 import io.skep.entity.node.NodeRejection.NotDown;
-import io.skep.entity.node.NodeRejection.StillVotes;
+import io.skep.entity.node.NodeRejection.StillRaftMember;
 import io.skep.model.Decision;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
@@ -68,7 +68,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
           update.expectedRevision() == state.revision()
               ? Decision.accept(new NodeUpdated(DrainDeadline.withoutStaleDeadline(update.spec())))
               : Decision.refuse(new OutOfSequence());
-      case ReportRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
+      case ReportNetworkRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
       case SetNodeConditions set ->
           acceptIfChanged(
               set.conditions(),
@@ -94,7 +94,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
   private Decision<NodeEvent> remove(Node state, boolean force) {
     if (state.managerStatus() != null) {
       return Decision.refuse(
-          NodeRole.MANAGER.is(state.spec().role()) ? new IsManager(id) : new StillVotes(id));
+          NodeRole.MANAGER.is(state.spec().role()) ? new IsManager(id) : new StillRaftMember(id));
     }
     return !force && !state.isDown() && !state.isLeaving()
         ? Decision.refuse(new NotDown(id))

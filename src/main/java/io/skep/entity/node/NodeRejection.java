@@ -45,7 +45,7 @@ public sealed interface NodeRejection extends Rejection {
   }
 
   /** The node was demoted, but the managers have not removed it from the Raft group yet. */
-  record StillVotes(String id) implements NodeRejection {
+  record StillRaftMember(String id) implements NodeRejection {
     @Override
     public Code code() {
       return Code.FAILED_PRECONDITION;

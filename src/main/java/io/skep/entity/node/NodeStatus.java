@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 public record NodeStatus(
     String state, @Nullable String message, @JsonProperty("Addr") @Nullable String address) {
   /** The message for a node that was left out when the swarm was restored as a separate one. */
-  public static final String LEFT_BY_RESTORE = "the swarm was restored without this node";
+  public static final String OMITTED_BY_RESTORE = "the swarm was restored without this node";
 
   /** The message for a node in state unknown whose host may have failed. */
   public static final String SILENT = "it does not answer; its tasks are kept until it is down";
 
   /** The end of the message for a node in state unknown of which only the daemon is down. */
-  public static final String TASKS_KEPT_SUFFIX = "its tasks run on until it is back";
+  public static final String DAEMON_DOWN_SUFFIX = "its tasks run on until it is back";
 
-  public static final String LEFT = "node left the swarm";
+  public static final String LEFT_SWARM_MESSAGE = "node left the swarm";
 
   /** The message for a worker between its promotion and its first session as a manager. */
   public static final String PROMOTED = "it is becoming a manager; its tasks run on";

@@ -10,7 +10,7 @@ import java.time.Instant;
 public sealed interface RequestCommand
     permits RequestCommand.BeginRequest, RequestCommand.AnswerRequest, RequestServed {
   /** Begins the request, given its encrypted hash; refused if an unexpired one has its key. */
-  record BeginRequest(Sealed digest, Instant forgetBefore) implements RequestCommand {}
+  record BeginRequest(Sealed digest, Instant expiredBefore) implements RequestCommand {}
 
   /** Stores the response; has no effect if one is stored already. */
   record AnswerRequest(Answer answer) implements RequestCommand {}

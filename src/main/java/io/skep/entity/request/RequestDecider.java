@@ -27,7 +27,7 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
               ? Decision.noChange()
               : Decision.accept(served);
       case BeginRequest begin ->
-          state == null || state.begunAt().isBefore(begin.forgetBefore())
+          state == null || state.begunAt().isBefore(begin.expiredBefore())
               ? Decision.accept(new RequestBegun(begin.digest()))
               : Decision.refuse(new KeyTaken());
       case AnswerRequest answered -> {
@@ -46,18 +46,18 @@ public final class RequestDecider implements Decider<RequestCommand, RequestEven
     Request state = current instanceof Request keyed ? keyed : null;
     return switch (event) {
       case RequestServed served ->
-          new RequestState.Served(recentKeys(current).with(deduplicationKey(served)));
+          new RequestState.AuditRecords(recentKeys(current).with(deduplicationKey(served)));
       case RequestBegun begun -> new Request(begun.digest(), meta.time(), null);
       // The state is null if the key has expired and RequestBegun was archived.
       case RequestAnswered answered ->
           state == null
-              ? new RequestState.Served(RecentKeys.NONE)
+              ? new RequestState.AuditRecords(RecentKeys.NONE)
               : new Request(state.digest(), state.begunAt(), answered.answer());
     };
   }
 
   private static RecentKeys recentKeys(@Nullable RequestState state) {
-    return state instanceof RequestState.Served(RecentKeys keys) ? keys : RecentKeys.NONE;
+    return state instanceof RequestState.AuditRecords(RecentKeys keys) ? keys : RecentKeys.NONE;
   }
 
   private static String deduplicationKey(RequestServed served) {

@@ -42,7 +42,7 @@ public record RequestServed(
   public static final String FAILED = "failed";
 
   /** Returns the id of the event-sourced entities for the audit records of a task's container. */
-  public static String entityOf(String task) {
+  public static String entityIdOf(String task) {
     return "task-" + task;
   }
 

@@ -30,7 +30,7 @@ public final class AutomatedSpecs {
 
   /** Whether the spec enables a schedule, autoscaling or image tracking. */
   public static boolean isAutomated(ServiceSpec spec) {
-    return Schedule.isRequested(spec)
+    return Schedule.isSetOn(spec)
         || Autoscaling.isRequested(spec)
         || ImageTracking.isRequested(spec);
   }
@@ -45,8 +45,8 @@ public final class AutomatedSpecs {
    * sets itself and a stack file therefore does not contain.
    */
   static boolean isDeployAfterRebalance(Service service, UpdateService update) {
-    return update.source() == Source.DECLARED
-        && !service.hasPaused()
+    return update.source() == Source.WHOLE_SPEC
+        && !service.hasPausedUpdate()
         && service.spec().label(RebalanceLabel.LABEL).isPresent();
   }
 
@@ -65,7 +65,7 @@ public final class AutomatedSpecs {
    * Returns the spec to roll back to when an update fails; null if there is none. A failed
    * rebalance reverts only the rebalance, because the application was running well before it.
    */
-  public static @Nullable ServiceSpec fallback(Service service) {
+  public static @Nullable ServiceSpec rollbackTarget(Service service) {
     ServiceSpec previous = service.previousSpec();
     if (service.automation().rebalanced()) {
       return withoutRebalance(service.spec());
@@ -74,7 +74,7 @@ public final class AutomatedSpecs {
   }
 
   /** Returns the spec that an update results in; the current one if it changes nothing. */
-  public static ServiceSpec updated(Service service, UpdateService update) {
+  public static ServiceSpec afterUpdate(Service service, UpdateService update) {
     return RestartLabel.dropIfOutdated(service.spec(), merged(service, update));
   }
 
@@ -86,7 +86,7 @@ public final class AutomatedSpecs {
     Long requested = requestedReplicas(service, update);
     long replicas = requested == null ? current.replicas().orElse(1L) : requested;
     ServiceSpec next = withReplicas(update.spec(), replicas);
-    boolean isDeploy = update.source() == Source.DECLARED;
+    boolean isDeploy = update.source() == Source.WHOLE_SPEC;
     boolean sameImageWithoutDigest = next.image().equals(current.image().replaceFirst("@.*", ""));
     ServiceSpec pinned =
         sameImageWithoutDigest && !next.image().isEmpty() ? next.withImage(current.image()) : next;
@@ -104,7 +104,7 @@ public final class AutomatedSpecs {
     Long explicit = explicitReplicas(update.spec());
     Long repeated =
         switch (update.source()) {
-          case DECLARED -> service.automation().declaredReplicas();
+          case WHOLE_SPEC -> service.automation().declaredReplicas();
           case EDITED -> replicasAt(service, update.expectedRevision());
         };
     return explicit == null || explicit.equals(repeated) ? null : explicit;
@@ -114,7 +114,7 @@ public final class AutomatedSpecs {
    * Returns the spec with the replicas of the last deploy if it is autoscaled, so that deploying
    * the result leaves the replicas to the autoscaler.
    */
-  public static ServiceSpec asDeclared(Service service, ServiceSpec spec) {
+  public static ServiceSpec withDeclaredReplicas(Service service, ServiceSpec spec) {
     Replicated declared = new Replicated(service.automation().declaredReplicas());
     return Autoscaling.of(spec).isPresent()
         ? spec.withMode(new ServiceMode(declared, null, null, null))
@@ -140,7 +140,7 @@ public final class AutomatedSpecs {
   }
 
   static boolean differsOnlyInForce(ServiceSpec current, ServiceSpec next) {
-    return Schedule.isRequested(current)
+    return Schedule.isSetOn(current)
         && withoutForceCounter(current).equals(withoutForceCounter(next));
   }
 

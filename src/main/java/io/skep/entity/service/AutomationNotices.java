@@ -22,11 +22,11 @@ public final class AutomationNotices {
   }
 
   public static List<String> forUpdate(Service service, UpdateService update) {
-    ServiceSpec next = AutomatedSpecs.updated(service, update);
+    ServiceSpec next = AutomatedSpecs.afterUpdate(service, update);
     Long requested = AutomatedSpecs.requestedReplicas(service, update);
     return Stream.of(
             outOfBoundsNotice(next, requested),
-            requested == null && update.source() == Source.DECLARED
+            requested == null && update.source() == Source.WHOLE_SPEC
                 ? replicasKeptNotice(next, AutomatedSpecs.explicitReplicas(update.spec()))
                 : Optional.<String>empty(),
             next.equals(service.spec())
@@ -65,11 +65,11 @@ public final class AutomationNotices {
   private static Optional<String> unchangedNotice(Service service, UpdateService update) {
     if (update.source() == Source.EDITED) { // as by docker service update
       return Optional.of(service.name())
-          .filter(name -> Schedule.isRequested(service.spec()))
+          .filter(name -> Schedule.isSetOn(service.spec()))
           .map("job %s is unchanged; 'docker service update --force' runs it now"::formatted);
     }
     return Optional.of(service.name())
-        .filter(name -> service.hasPaused() && AutomatedSpecs.isAutomated(service.spec()))
+        .filter(name -> service.hasPausedUpdate() && AutomatedSpecs.isAutomated(service.spec()))
         .map(
             "service %s is unchanged and stays paused; 'docker service update' resumes"::formatted);
   }

@@ -97,14 +97,15 @@ public record AutomationState(
   }
 
   AutomationState after(ServiceSpec before, ServiceUpdated event, Meta meta) {
-    Automatic mark = event.automatic();
-    Instant due = mark == null ? null : mark.due();
+    Automatic automaticUpdate = event.automatic();
+    Instant due = automaticUpdate == null ? null : automaticUpdate.due();
     return new AutomationState(
-        mark,
+        automaticUpdate,
         due == null ? nextServedUntil(event.spec(), meta) : later(due, meta.time()),
         ifAutoscaled(event.spec(), nextDeclaredReplicas(before, event, meta)),
         !event.changesApplication()
-            && (rebalanced || (mark != null && mark.kind() == Automatic.Kind.REBALANCE)),
+            && (rebalanced
+                || (automaticUpdate != null && automaticUpdate.kind() == Automatic.Kind.REBALANCE)),
         rolledBackDigests,
         olderSchedules,
         startedRevision);
@@ -148,7 +149,7 @@ public record AutomationState(
 
   /** Each revision of a scheduled job is a run, which also covers all runs due by then. */
   private @Nullable Instant nextServedUntil(ServiceSpec spec, Meta meta) {
-    if (!Schedule.isRequested(spec)) {
+    if (!Schedule.isSetOn(spec)) {
       return null;
     }
     return servedUntil == null || Schedule.isClockCorrection(servedUntil, meta.time())

@@ -24,8 +24,9 @@ public record CanaryPhase(
     return step == null
         ? null
         : switch (step) {
-          case START, REPLACE -> new CanaryPhase(before.stable().revision(), revision, now, null);
-          case KEEP -> before.waitingCanaries().orElse(null);
+          case START, REPLACE ->
+              new CanaryPhase(before.withoutCanaries().revision(), revision, now, null);
+          case KEEP -> before.unpromotedCanaries().orElse(null);
           case END -> null;
         };
   }
@@ -34,7 +35,7 @@ public record CanaryPhase(
    * Returns the stable spec after an update while canaries await promotion. A change of the replica
    * count is meant for the old tasks, so it applies immediately and outlives the canaries.
    */
-  static @Nullable ServiceSpec stableAfter(Service before, ServiceUpdated event) {
+  static @Nullable ServiceSpec stableSpecAfter(Service before, ServiceUpdated event) {
     ServiceSpec stable = before.previousSpec();
     boolean scales =
         event.automatic() != null || !before.spec().replicas().equals(event.spec().replicas());
@@ -43,7 +44,7 @@ public record CanaryPhase(
         : stable;
   }
 
-  public UpdateStatus status(String message) {
+  public UpdateStatus updatingStatus(String message) {
     return new UpdateStatus(UpdateState.UPDATING, startedAt, null, message);
   }
 

@@ -2,11 +2,11 @@ package io.skep.entity.service;
 
 import io.skep.model.address.PublishLabels;
 import io.skep.model.spec.CanaryPolicy;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.PortConfig;
 import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.StoppedLabel;
 import java.util.List;
 import java.util.Objects;
@@ -29,18 +29,18 @@ public enum CanaryStep {
 
   /** Returns the effect of an update to this spec; null if canaries are not involved. */
   public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
-    boolean needed =
+    boolean needsCanaries =
         CanaryPolicy.of(next).isPresent()
             && !StoppedLabel.isStopped(next)
-            && !sameTasks(service.stable().spec(), next);
+            && !sameTasks(service.withoutCanaries().spec(), next);
     if (!service.awaitsPromotion()) {
-      boolean isRelease = needed && !RestartLabel.isPureRestart(service.spec(), next);
-      return isRelease && hasTasks(service.spec()) && hasTasks(next) ? START : null;
+      boolean changesTasks = needsCanaries && !RestartLabel.isPureRestart(service.spec(), next);
+      return changesTasks && hasTasks(service.spec()) && hasTasks(next) ? START : null;
     }
-    if (!needed) {
+    if (!needsCanaries) {
       return END;
     }
-    return sameTasks(service.spec(), next) && !service.hasPaused() ? KEEP : REPLACE;
+    return sameTasks(service.spec(), next) && !service.hasPausedUpdate() ? KEEP : REPLACE;
   }
 
   private static boolean hasTasks(ServiceSpec spec) {
@@ -52,7 +52,7 @@ public enum CanaryStep {
             AutomatedSpecs.normalize(one).taskTemplate(),
             AutomatedSpecs.normalize(other).taskTemplate())
         && ports(one).equals(ports(other))
-        && SocketLabels.of(one).equals(SocketLabels.of(other))
+        && DockerSocketLabels.of(one).equals(DockerSocketLabels.of(other))
         && PublishLabels.of(one.labels())
             .hasSameBindings(PublishLabels.of(other.labels()), ports(one));
   }

@@ -63,22 +63,22 @@ public record Service(
         null);
   }
 
-  public Optional<CanaryPhase> waitingCanaries() {
+  public Optional<CanaryPhase> unpromotedCanaries() {
     return Optional.ofNullable(canaries).filter(phase -> phase.promotedAt() == null);
   }
 
   /** Whether the current spec is limited to canaries until they are promoted. */
   public boolean awaitsPromotion() {
-    return waitingCanaries().isPresent();
+    return unpromotedCanaries().isPresent();
   }
 
   /** Whether a task of this revision is a canary that has not been promoted. */
   public boolean isCanary(long taskRevision) {
-    return waitingCanaries().filter(phase -> taskRevision > phase.stable()).isPresent();
+    return unpromotedCanaries().filter(phase -> taskRevision > phase.stable()).isPresent();
   }
 
   /** Returns the service as non-canary tasks see it; this one if no canaries await promotion. */
-  public Service stable() {
+  public Service withoutCanaries() {
     if (canaries == null || previousSpec == null || !awaitsPromotion()) {
       return this;
     }
@@ -122,7 +122,7 @@ public record Service(
   }
 
   /** Whether no update or rollback is under way or paused. Jobs have no rolling updates. */
-  public boolean hasSettled() {
+  public boolean hasNoOpenUpdate() {
     return updateStatus == null
         || spec.runsToCompletion()
         || UpdateState.COMPLETED.is(updateStatus.state())
@@ -147,7 +147,7 @@ public record Service(
   }
 
   /** Whether its labels forbid two tasks of a slot to use its local volumes at the same time. */
-  public boolean hasOneWriter() {
+  public boolean forbidsTwoWriters() {
     TaskSpec task = spec.taskTemplate();
     return task != null
         && !LocalVolumes.writable(task).isEmpty()
@@ -155,7 +155,7 @@ public record Service(
         && !DataPolicy.allowsSharing(spec);
   }
 
-  public boolean hasPaused() {
+  public boolean hasPausedUpdate() {
     return hasUpdateState(UpdateState.PAUSED) || hasUpdateState(UpdateState.ROLLBACK_PAUSED);
   }
 
@@ -170,7 +170,8 @@ public record Service(
     }
     return spec.runsToCompletion()
         ? isTakenBack()
-        : hasUpdateMessage(UpdateStatus.HAD_COMPLETED) || hasUpdateMessage(UpdateStatus.HAD_FAILED);
+        : hasUpdateMessage(UpdateStatus.DONE_BEFORE_ROLLBACK)
+            || hasUpdateMessage(UpdateStatus.FAILED_BEFORE_ROLLBACK);
   }
 
   public boolean isStopped() {
@@ -179,7 +180,7 @@ public record Service(
 
   /** Whether this is a scheduled job that was just started; starting does not trigger a run. */
   public boolean awaitsFirstDueRun() {
-    return revision == automation.startedRevision() && Schedule.isRequested(spec);
+    return revision == automation.startedRevision() && Schedule.isSetOn(spec);
   }
 
   /** Whether the rollback of a stack deployment restored the current spec. */

@@ -13,10 +13,11 @@ public sealed interface ServiceCommand {
    * Creates the service. The caller has checked that it does not conflict with other objects.
    *
    * @param registryAuth the encrypted registry credentials for its image, null if none are needed
-   * @param rest the update status if the service must not run, see {@link Service#runsNoTasks};
-   *     else null
+   * @param idleStatus the update status if the service must not run, see {@link
+   *     Service#runsNoTasks}; else null
    */
-  record CreateService(ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus rest)
+  record CreateService(
+      ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus idleStatus)
       implements ServiceCommand {
     public CreateService(ServiceSpec spec, @Nullable Sealed registryAuth) {
       this(spec, registryAuth, null);
@@ -28,25 +29,25 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Replaces the spec. {@link AutomatedSpecs#updated} merges in what automation, such as
+   * Replaces the spec. {@link AutomatedSpecs#afterUpdate} merges in what automation, such as
    * autoscaling or a schedule, has set.
    *
    * @param spec may omit the number of replicas if it enables autoscaling
    * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the new registry credentials; null removes the current ones
-   * @param rest as in {@link CreateService}
+   * @param idleStatus as in {@link CreateService}
    */
   record UpdateService(
       ServiceSpec spec,
       long expectedRevision,
       @Nullable Sealed registryAuth,
       Source source,
-      @Nullable UpdateStatus rest)
+      @Nullable UpdateStatus idleStatus)
       implements ServiceCommand {
     /** How the client produced the spec. */
     public enum Source {
       /** The client wrote the whole spec, as {@code docker stack deploy} does. */
-      DECLARED,
+      WHOLE_SPEC,
       /** The client read the current spec and changed it, as {@code docker service scale} does. */
       EDITED
     }
@@ -57,7 +58,7 @@ public sealed interface ServiceCommand {
     }
 
     public UpdateService(ServiceSpec spec, long expectedRevision, @Nullable Sealed registryAuth) {
-      this(spec, expectedRevision, registryAuth, Source.DECLARED);
+      this(spec, expectedRevision, registryAuth, Source.WHOLE_SPEC);
     }
 
     public UpdateService(ServiceSpec spec, long expectedRevision) {
@@ -88,7 +89,7 @@ public sealed interface ServiceCommand {
   }
 
   /** A user's rollback: swaps the current and the previous spec. */
-  record RollBackService(long expectedRevision, UpdateStatus status, boolean keepsLogin)
+  record RollBackService(long expectedRevision, UpdateStatus status, boolean keepsRegistryAuth)
       implements ServiceCommand {
     public RollBackService(long expectedRevision, UpdateStatus status) {
       this(expectedRevision, status, false);
@@ -99,7 +100,7 @@ public sealed interface ServiceCommand {
    * A user's rollback to an earlier revision, given with its spec and registry credentials. The
    * current spec becomes the previous one.
    */
-  record RevertService(
+  record RollBackToRevision(
       ServiceSpec spec,
       long revision,
       long expectedRevision,
@@ -109,11 +110,11 @@ public sealed interface ServiceCommand {
 
   /**
    * The automatic rollback after the update to {@code revision} failed; clears the previous spec.
-   * For a rebalance, see {@link AutomatedSpecs#fallback}.
+   * For a rebalance, see {@link AutomatedSpecs#rollbackTarget}.
    */
-  record FallBackService(long revision, UpdateStatus status, boolean keepsLogin)
+  record RollBackFailedUpdate(long revision, UpdateStatus status, boolean keepsRegistryAuth)
       implements ServiceCommand {
-    public FallBackService(long revision, UpdateStatus status) {
+    public RollBackFailedUpdate(long revision, UpdateStatus status) {
       this(revision, status, false);
     }
   }
@@ -122,9 +123,9 @@ public sealed interface ServiceCommand {
    * Lets a canary update proceed to all tasks, unless an update after {@code revision} replaced it.
    *
    * @param message the new message of the update status
-   * @param needless whether the update replaces no task, so that no canary has to run
+   * @param replacesNoTask whether the update replaces no task, so that no canary has to run
    */
-  record PromoteCanaries(long revision, String message, boolean needless)
+  record PromoteCanaries(long revision, String message, boolean replacesNoTask)
       implements ServiceCommand {
     /** A promotion at a user's request. */
     public PromoteCanaries(long revision) {
@@ -139,8 +140,9 @@ public sealed interface ServiceCommand {
   record RemoveService() implements ServiceCommand {}
 
   /** Executes another command, and gives the service these addresses. */
-  record Addressed(ServiceCommand command, ServiceAddresses addresses) implements ServiceCommand {}
+  record WithAddresses(ServiceCommand command, ServiceAddresses addresses)
+      implements ServiceCommand {}
 
   /** Executes another command, but writes only events that older Skep releases can read. */
-  record Plain(ServiceCommand command) implements ServiceCommand {}
+  record InOldFormat(ServiceCommand command) implements ServiceCommand {}
 }

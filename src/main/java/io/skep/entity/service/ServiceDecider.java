@@ -1,17 +1,17 @@
 package io.skep.entity.service;
 
 import io.skep.entity.Decider;
-import io.skep.entity.service.ServiceCommand.Addressed;
 import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.FallBackService;
-import io.skep.entity.service.ServiceCommand.Plain;
+import io.skep.entity.service.ServiceCommand.InOldFormat;
 import io.skep.entity.service.ServiceCommand.PromoteCanaries;
 import io.skep.entity.service.ServiceCommand.RemoveService;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceCommand.UpdateService;
+import io.skep.entity.service.ServiceCommand.WithAddresses;
 import io.skep.entity.service.ServiceEvent.CanariesPromoted;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
 import io.skep.entity.service.ServiceEvent.ServiceRemoved;
@@ -55,10 +55,10 @@ import org.jspecify.annotations.Nullable;
 public record ServiceDecider(String id) implements Decider<ServiceCommand, ServiceEvent, Service> {
   @Override
   public Decision<ServiceEvent> decide(@Nullable Service state, ServiceCommand command) {
-    if (command instanceof Addressed(ServiceCommand inner, ServiceAddresses addresses)) {
+    if (command instanceof WithAddresses(ServiceCommand inner, ServiceAddresses addresses)) {
       return mapEvents(decide(state, inner), event -> Stream.of(withAddresses(event, addresses)));
     }
-    if (command instanceof Plain(ServiceCommand inner)) {
+    if (command instanceof InOldFormat(ServiceCommand inner)) {
       return mapEvents(decide(state, inner), event -> toLegacyEvents(state, event));
     }
     if (command instanceof CreateService create) {
@@ -70,14 +70,14 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
           : Decision.refuse(new NotFound(EntityKind.SERVICE, id));
     }
     return switch (command) {
-      case Addressed addressed -> decide(state, addressed.command());
-      case Plain plain -> decide(state, plain.command());
+      case WithAddresses withAddresses -> decide(state, withAddresses.command());
+      case InOldFormat oldFormat -> decide(state, oldFormat.command());
       case CreateService create -> create(state, create);
       case ChangeAutomatically change -> changeAutomatically(state, change);
       case UpdateService update -> update(state, update);
       case RollBackService rollBack -> rollBack(state, rollBack);
-      case RevertService revert -> revert(state, revert);
-      case FallBackService fallBack -> fallBack(state, fallBack);
+      case RollBackToRevision toRevision -> rollBackToRevision(state, toRevision);
+      case RollBackFailedUpdate afterFailure -> rollBackFailedUpdate(state, afterFailure);
       case PromoteCanaries promote -> promote(state, promote);
       case SetUpdateStatus set -> setStatus(state, set);
       case RemoveService remove -> Decision.accept(new ServiceRemoved());
@@ -134,7 +134,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
               ? new Replicated(AutomatedSpecs.explicitReplicas(command.spec()))
               : null;
       return Decision.accept(
-          new ServiceCreated(spec, command.registryAuth(), null, declared, command.rest()));
+          new ServiceCreated(spec, command.registryAuth(), null, declared, command.idleStatus()));
     }
     return !state.removed() && state.revision() == 1 && state.spec().equals(spec)
         ? Decision.noChange()
@@ -175,12 +175,12 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 AutomatedSpecs.forRollback(state, previous),
                 state.spec(),
                 command.status(),
-                command.keepsLogin() ? state.registryAuth() : state.previousRegistryAuth(),
+                command.keepsRegistryAuth() ? state.registryAuth() : state.previousRegistryAuth(),
                 state.registryAuth()))
         : Decision.refuse(new OutOfSequence());
   }
 
-  private Decision<ServiceEvent> revert(Service state, RevertService command) {
+  private Decision<ServiceEvent> rollBackToRevision(Service state, RollBackToRevision command) {
     if (command.revision() < 1 || command.revision() > state.revision()) {
       return Decision.refuse(new NoSuchRevision(id, command.revision(), state.revision()));
     }
@@ -199,8 +199,9 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 command.revision()));
   }
 
-  private static Decision<ServiceEvent> fallBack(Service state, FallBackService command) {
-    ServiceSpec spec = AutomatedSpecs.fallback(state);
+  private static Decision<ServiceEvent> rollBackFailedUpdate(
+      Service state, RollBackFailedUpdate command) {
+    ServiceSpec spec = AutomatedSpecs.rollbackTarget(state);
     if (spec == null || command.revision() != state.revision()) {
       return Decision.noChange();
     }
@@ -216,13 +217,13 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
                 spec,
                 null,
                 command.status(),
-                command.keepsLogin() ? state.registryAuth() : state.previousRegistryAuth(),
+                command.keepsRegistryAuth() ? state.registryAuth() : state.previousRegistryAuth(),
                 null));
   }
 
   private static Decision<ServiceEvent> promote(Service state, PromoteCanaries command) {
     CanaryPhase phase = state.canaries();
-    if (phase == null || state.hasPaused()) {
+    if (phase == null || state.hasPausedUpdate()) {
       UpdateStatus status = state.updateStatus();
       String statusSuffix = status == null ? "" : " (" + status.displayMessage() + ")";
       return Decision.refuse(new NotPromotable(state.name(), "it has no canaries" + statusSuffix));
@@ -234,7 +235,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
               "its canaries are of revision " + phase.since() + ", not " + command.revision()));
     }
     return state.awaitsPromotion()
-        ? Decision.accept(new CanariesPromoted(phase.status(command.message())))
+        ? Decision.accept(new CanariesPromoted(phase.updatingStatus(command.message())))
         : Decision.noChange();
   }
 
@@ -283,12 +284,12 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
       case ServiceRolledBack rolledBack -> applyRolledBack(before, rolledBack, meta);
       case CanariesPromoted promoted ->
           before
-              .waitingCanaries()
+              .unpromotedCanaries()
               .map(
                   phase ->
                       withSameRevision(
                           before,
-                          phase.status(String.valueOf(promoted.status().message())),
+                          phase.updatingStatus(String.valueOf(promoted.status().message())),
                           phase.promoted(meta.time()),
                           meta,
                           false))
@@ -305,14 +306,14 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
     boolean hadWaitingCanaries = before.awaitsPromotion();
     boolean replacesPreviousSpec = event.changesApplication() && !hadWaitingCanaries;
     ServiceSpec retainedPreviousSpec =
-        hadWaitingCanaries ? CanaryPhase.stableAfter(before, event) : before.previousSpec();
+        hadWaitingCanaries ? CanaryPhase.stableSpecAfter(before, event) : before.previousSpec();
     long revision = automatic == null ? before.revision() + 1 : automatic.revision();
     CanaryPhase canaries = CanaryPhase.after(before, event.canaries(), revision, meta.time());
     return new Service(
         event.spec(),
-        replacesPreviousSpec ? StoppedLabel.started(before.spec()) : retainedPreviousSpec,
+        replacesPreviousSpec ? StoppedLabel.removeFrom(before.spec()) : retainedPreviousSpec,
         revision,
-        canaries == null ? event.rest() : canaries.status("waiting for canaries"),
+        canaries == null ? event.rest() : canaries.updatingStatus("waiting for canaries"),
         before.createdAt(),
         meta.time(),
         false,
@@ -343,7 +344,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   private static Service applyRolledBack(Service before, ServiceRolledBack event, Meta meta) {
     return new Service(
         event.spec(),
-        event.previousSpec() == null ? null : StoppedLabel.started(event.previousSpec()),
+        event.previousSpec() == null ? null : StoppedLabel.removeFrom(event.previousSpec()),
         before.revision() + 1,
         event.status(),
         before.createdAt(),

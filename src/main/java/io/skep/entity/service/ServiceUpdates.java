@@ -28,7 +28,7 @@ final class ServiceUpdates {
    */
   static Optional<ServiceUpdated> of(Service service, UpdateService update) {
     ServiceSpec current = service.spec();
-    ServiceSpec next = AutomatedSpecs.updated(service, update);
+    ServiceSpec next = AutomatedSpecs.afterUpdate(service, update);
     Replicated declared = AutomatedSpecs.declaredReplicas(service, update);
     Minor minor = null;
     boolean automated =
@@ -40,7 +40,8 @@ final class ServiceUpdates {
       // because deploys are often repeated unattended. An edit also clears the status of a finished
       // rollback, which a waiting client would mistake for its own outcome.
       boolean resumes =
-          update.source() == Source.EDITED && (service.hasPaused() || service.hasRolledBack());
+          update.source() == Source.EDITED
+              && (service.hasPausedUpdate() || service.hasRolledBack());
       if (!resumes
           && keepsCredentials(service, update)
           && !changesDeclaredReplicas(service, declared)) {
@@ -55,7 +56,7 @@ final class ServiceUpdates {
     CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
     return Optional.of(
         new ServiceUpdated(
-            next, update.registryAuth(), null, null, declared, minor, step, update.rest()));
+            next, update.registryAuth(), null, null, declared, minor, step, update.idleStatus()));
   }
 
   static ServiceUpdated of(Service service, ChangeAutomatically change) {
@@ -63,7 +64,7 @@ final class ServiceUpdates {
     long revision = service.revision() + 1;
     Automatic last = service.automation().automatic();
     Automatic previousOfSameKind = last != null && last.kind() == kind ? last : null;
-    Automatic mark =
+    Automatic automatic =
         new Automatic(
             kind,
             revision,
@@ -75,7 +76,7 @@ final class ServiceUpdates {
             kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
     ServiceSpec next = AutomatedSpecs.clampReplicas(change.spec());
     return new ServiceUpdated(
-        next, service.registryAuth(), null, mark, null, null, CanaryStep.of(service, next));
+        next, service.registryAuth(), null, automatic, null, null, CanaryStep.of(service, next));
   }
 
   /**

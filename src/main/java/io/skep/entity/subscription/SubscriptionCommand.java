@@ -20,7 +20,7 @@ public sealed interface SubscriptionCommand {
   record Acknowledge(long index, boolean atOnce) implements SubscriptionCommand {}
 
   /** Marks an event as undelivered, or stops the delivery if too many are undelivered. */
-  record GiveUp(long index, String reason) implements SubscriptionCommand {}
+  record MarkUndelivered(long index, String reason) implements SubscriptionCommand {}
 
   record StopDelivery(String reason) implements SubscriptionCommand {}
 

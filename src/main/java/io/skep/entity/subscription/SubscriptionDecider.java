@@ -6,7 +6,7 @@ import io.skep.entity.Decider;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
 import io.skep.entity.subscription.SubscriptionCommand.FinishRedelivery;
-import io.skep.entity.subscription.SubscriptionCommand.GiveUp;
+import io.skep.entity.subscription.SubscriptionCommand.MarkUndelivered;
 import io.skep.entity.subscription.SubscriptionCommand.Redeliver;
 import io.skep.entity.subscription.SubscriptionCommand.RemoveSubscription;
 import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
@@ -49,7 +49,7 @@ public record SubscriptionDecider(String id)
               : Decision.refuse(new NameTaken(EntityKind.SUBSCRIPTION, state.name()));
       case Acknowledge received ->
           acceptIf(received.index() > progress.cursor(), new EventsAcknowledged(received.index()));
-      case GiveUp failed ->
+      case MarkUndelivered failed ->
           acceptIf(failed.index() > progress.cursor(), failureEvent(progress, failed));
       case StopDelivery stop ->
           acceptIf(progress.stopped() == null, new DeliveryStopped(stop.reason()));
@@ -66,7 +66,7 @@ public record SubscriptionDecider(String id)
     };
   }
 
-  private static SubscriptionEvent failureEvent(Progress progress, GiveUp failed) {
+  private static SubscriptionEvent failureEvent(Progress progress, MarkUndelivered failed) {
     int count = progress.undelivered().size();
     return count < Progress.MAX_UNDELIVERED
         ? new DeliveryFailed(failed.index(), failed.reason())

@@ -88,7 +88,7 @@ public record Task(
   }
 
   /** Whether the scheduler found no node for it, even if its slot's previous task stops. */
-  public boolean lacksNode() {
+  public boolean failedToSchedule() {
     return isWanted()
         && state() == TaskState.PENDING
         && status.err() != null

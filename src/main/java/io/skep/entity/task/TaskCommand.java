@@ -48,10 +48,10 @@ public sealed interface TaskCommand {
   record ReportTaskStatuses(NodeId from, List<TaskStatus> statuses) implements TaskCommand {}
 
   /** Sets a status decided by a manager, such as pending with a reason, rejected or orphaned. */
-  record SettleTaskStatus(TaskStatus status) implements TaskCommand {}
+  record SetTaskStatus(TaskStatus status) implements TaskCommand {}
 
   /** Sets the desired state, which can only move forward. */
-  record DesireTaskState(TaskState desired) implements TaskCommand {}
+  record SetDesiredState(TaskState desired) implements TaskCommand {}
 
   record RemoveTask() implements TaskCommand {}
 }

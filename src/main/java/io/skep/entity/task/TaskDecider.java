@@ -3,11 +3,11 @@ package io.skep.entity.task;
 import io.skep.entity.Decider;
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
 import io.skep.entity.task.TaskCommand.ReportTaskStatuses;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskDesired;
@@ -47,8 +47,8 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
       case AssignTask assign -> assign(state, assign);
       case ReportTaskStatus report -> report(state, report.from(), List.of(report.status()));
       case ReportTaskStatuses reports -> report(state, reports.from(), reports.statuses());
-      case SettleTaskStatus settle -> changeStatus(state, List.of(settle.status()));
-      case DesireTaskState desire ->
+      case SetTaskStatus settle -> changeStatus(state, List.of(settle.status()));
+      case SetDesiredState desire ->
           desire.desired().isAfter(state.desired())
               ? Decision.accept(new TaskDesired(desire.desired()))
               : Decision.noChange();

@@ -55,7 +55,7 @@ public enum TaskOutcome {
   }
 
   /** Whether its container ended abnormally, so that its last log output may show why. */
-  public boolean hasLastOutput() {
+  public boolean endedAbnormally() {
     return switch (this) {
       case CRASHED, INTERRUPTED -> true;
       case NOT_ENDED, COMPLETED, REJECTED, EVICTED, WITHDRAWN, VOLUME_LOST, NODE_LOST, STOPPED ->
@@ -64,7 +64,7 @@ public enum TaskOutcome {
   }
 
   /** Whether a global job has had its run on the task's node, with or without success. */
-  public boolean countsAsRun() {
+  public boolean countsAsJobRun() {
     return switch (this) {
       case COMPLETED, CRASHED, REJECTED, EVICTED, INTERRUPTED -> true;
       case NOT_ENDED, WITHDRAWN, VOLUME_LOST, NODE_LOST, STOPPED -> false;

@@ -15,7 +15,7 @@ public record Keeper(String service, String slot, String target) {
   }
 
   /** Returns the number of the slot; empty for a global service. */
-  public Optional<Long> number() {
+  public Optional<Long> slotNumber() {
     return Optional.of(slot).filter(text -> text.matches("[1-9]\\d{0,17}")).map(Long::valueOf);
   }
 

@@ -63,7 +63,7 @@ public record Volume(
   }
 
   /** Whether the volume still occupies its name and is shown by Docker's API. */
-  public boolean listed() {
+  public boolean holdsItsName() {
     return stage == Stage.PRESENT || stage == Stage.DELETING;
   }
 
@@ -71,7 +71,7 @@ public record Volume(
     return attachments.stream().filter(each -> each.node().equals(node)).findFirst();
   }
 
-  public List<Attachment> activeAttachments() {
+  public List<Attachment> attachmentsWithAccess() {
     return attachments.stream().filter(Attachment::mayHaveAccess).toList();
   }
 
@@ -95,7 +95,9 @@ public record Volume(
     }
     if (info == null) {
       return Optional.of(
-          faultOn(null).map(it -> "cannot be created: " + it.error()).orElse("is being created"));
+          faultOn(null)
+              .map(it -> "cannot be created: " + it.newestError())
+              .orElse("is being created"));
     }
     return availability().equals("active")
         ? Optional.empty()
@@ -119,7 +121,7 @@ public record Volume(
                         ? !each.acceptsTasks() || !each.node().equals(host.node())
                         : each.mayHaveAccess() && mode().attachesToOneNode())
                     || each.grants().stream()
-                        .anyMatch(grant -> !mode().allows(writes, grant.writes())))
+                        .anyMatch(grant -> !mode().allowsTogether(writes, grant.writes())))
         .findFirst();
   }
 }

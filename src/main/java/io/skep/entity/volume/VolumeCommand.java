@@ -23,10 +23,10 @@ public sealed interface VolumeCommand {
   record GrantVolume(VolumeEvent.VolumeGranted granted) implements VolumeCommand {}
 
   /** Begins to unmount and detach the volume from a node. */
-  record VacateVolume(NodeId node, long epoch) implements VolumeCommand {}
+  record UnmountAndDetach(NodeId node, long epoch) implements VolumeCommand {}
 
   /** Detaches it without the node's confirmation of the unmount; the event gives the reason. */
-  record ReleaseVolume(long epoch, VolumeEvent.VolumeReleased released) implements VolumeCommand {}
+  record ForceDetach(long epoch, VolumeEvent.VolumeReleased released) implements VolumeCommand {}
 
   /** Drops the record of a stale mount on a node that was removed. */
   record ForgetNode(NodeId node) implements VolumeCommand {}
@@ -35,8 +35,8 @@ public sealed interface VolumeCommand {
   record SuspendVolume() implements VolumeCommand {}
 
   /** Unmounts and detaches it from nodes where it may be attached if the log has lost events. */
-  record DoubtVolume(List<Attachment.Host> suspects) implements VolumeCommand {}
+  record DetachFromSuspects(List<Attachment.Host> suspects) implements VolumeCommand {}
 
   /** Records the outcome of a driver call. The epoch is 0 for the creation and the deletion. */
-  record RecordStep(long epoch, VolumeEvent outcome) implements VolumeCommand {}
+  record RecordDriverCall(long epoch, VolumeEvent outcome) implements VolumeCommand {}
 }

@@ -47,18 +47,18 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
                   new VolumeEvent.VolumeUpdated(update.availability()));
           case VolumeCommand.RemoveVolume remove -> remove(state, remove.force());
           case VolumeCommand.GrantVolume grant -> grant(state, grant.granted());
-          case VolumeCommand.VacateVolume(NodeId node, long epoch) ->
+          case VolumeCommand.UnmountAndDetach(NodeId node, long epoch) ->
               acceptIf(
                   attachmentAt(state, node, epoch).filter(Attachment::acceptsTasks).isPresent(),
                   new VolumeEvent.VolumeVacated(node));
-          case VolumeCommand.ReleaseVolume release -> release(state, release);
+          case VolumeCommand.ForceDetach release -> release(state, release);
           case VolumeCommand.ForgetNode(NodeId node) ->
               acceptIf(
                   state.attachmentOn(node).filter(each -> !each.mayHaveAccess()).isPresent(),
                   new VolumeEvent.VolumeNodeGone(node));
           case VolumeCommand.SuspendVolume _ -> Decision.accept(new VolumeEvent.VolumeSuspended());
-          case VolumeCommand.DoubtVolume doubt -> presumeAttached(state, doubt.suspects());
-          case VolumeCommand.RecordStep(long epoch, VolumeEvent outcome) ->
+          case VolumeCommand.DetachFromSuspects doubt -> presumeAttached(state, doubt.suspects());
+          case VolumeCommand.RecordDriverCall(long epoch, VolumeEvent outcome) ->
               acceptIf(isNewOutcome(state, epoch, outcome), outcome);
         };
     return state.stage() == Stage.FORGOTTEN ? withRemovalIfDetached(state, decision) : decision;
@@ -69,7 +69,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
   }
 
   private static Decision<VolumeEvent> remove(Volume state, boolean force) {
-    boolean attached = !state.activeAttachments().isEmpty();
+    boolean attached = !state.attachmentsWithAccess().isEmpty();
     if (force && !state.attachments().isEmpty()) {
       return acceptIf(state.stage() != Stage.FORGOTTEN, new VolumeEvent.VolumeForgotten());
     }
@@ -97,7 +97,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
         : Decision.accept(granted);
   }
 
-  private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ReleaseVolume release) {
+  private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ForceDetach release) {
     VolumeEvent.VolumeReleased released = release.released();
     Phase lastAllowedPhase = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
     return acceptIf(

@@ -20,7 +20,7 @@ public record VolumeFault(VolumeStep step, @Nullable NodeId node, List<String> e
     errors = List.copyOf(errors.subList(Math.max(0, errors.size() - MAX_ERRORS), errors.size()));
   }
 
-  public String error() {
+  public String newestError() {
     return errors.getLast();
   }
 

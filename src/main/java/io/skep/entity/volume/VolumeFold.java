@@ -26,10 +26,10 @@ final class VolumeFold {
   private final List<VolumeFault> faults; // The driver calls that are failing.
   private VolumeSpec spec;
   private @Nullable VolumeInfo info;
-  private boolean detaches; // Whether the driver can cut off a node's access.
+  private boolean canDetach; // Whether the driver can cut off a node's access.
   private Stage stage;
   private boolean suspended; // No driver calls, as the swarm was restored from a backup.
-  private long epochs;
+  private long attachmentCount;
 
   private VolumeFold(Volume before, Instant now) {
     this.before = before;
@@ -39,10 +39,10 @@ final class VolumeFold {
     this.faults = new ArrayList<>(before.faults());
     this.spec = before.spec();
     this.info = before.info();
-    this.detaches = before.detaches();
+    this.canDetach = before.detaches();
     this.stage = before.stage();
     this.suspended = before.suspended();
-    this.epochs = before.epochs();
+    this.attachmentCount = before.epochs();
   }
 
   static Volume apply(Volume before, VolumeEvent event, Instant now) {
@@ -51,11 +51,11 @@ final class VolumeFold {
     return new Volume(
         fold.spec,
         fold.info,
-        fold.detaches,
+        fold.canDetach,
         fold.stage,
         fold.suspended,
         fold.attachments,
-        fold.epochs,
+        fold.attachmentCount,
         fold.keepers,
         fold.faults,
         before.createdAt(),
@@ -67,7 +67,7 @@ final class VolumeFold {
       case VolumeEvent.VolumeCreated _ -> {}
       case VolumeEvent.VolumeProvisioned it -> {
         info = it.info();
-        detaches = it.detaches();
+        canDetach = it.detaches();
         clearFault(null);
       }
       case VolumeEvent.VolumeUpdated it -> {
@@ -154,7 +154,7 @@ final class VolumeFold {
     Keeper keeper = granted.keeper();
     if (keeper != null) {
       // True if the access mode allows only one writer, and this task writes.
-      boolean exclusive = granted.grant().writes() && !spec.mode().allows(true, true);
+      boolean exclusive = granted.grant().writes() && !spec.mode().allowsTogether(true, true);
       keepers.removeIf(other -> exclusive || other.sameSlot(keeper));
       keepers.add(keeper);
     }
@@ -162,7 +162,8 @@ final class VolumeFold {
 
   private void addAttachment(Attachment.Host host, Phase phase) {
     attachments.add(
-        new Attachment(host, ++epochs, phase, now, Map.of(), List.of(), phase == Phase.UNMOUNTING));
+        new Attachment(
+            host, ++attachmentCount, phase, now, Map.of(), List.of(), phase == Phase.UNMOUNTING));
   }
 
   private void updateAttachment(NodeId node, Function<Attachment, @Nullable Attachment> update) {

@@ -32,7 +32,7 @@ public final class WebCalls {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(CONNECT_TIMEOUT)
-        .sslContext(HostTrust.shared().context());
+        .sslContext(HostTrustManager.shared().context());
   }
 
   /** Like {@link #send}, with a single-use client. An interrupt leaves the thread's flag set. */

@@ -20,7 +20,7 @@ public final class DockerConfig {
 
   private static final String DOCKER_HUB_SERVER = "https://index.docker.io/v1/";
 
-  public interface Helpers {
+  public interface HelperRunner {
     /** Returns the output of {@code PROGRAM get}; empty if it has no login for the server. */
     Optional<String> get(String program, String server) throws IOException;
   }
@@ -44,16 +44,16 @@ public final class DockerConfig {
   }
 
   /** Returns the value of {@code X-Registry-Auth}; empty if there is no login for this server. */
-  public Optional<String> login(String server, Helpers helpers) throws IOException {
+  public Optional<String> authHeader(String server, HelperRunner helpers) throws IOException {
     String store =
         config.path("credHelpers").path(server).asText(config.path("credsStore").asText(""));
     return store.isEmpty()
-        ? inlineLogin(server)
+        ? inlineAuthHeader(server)
         : encodeHeader(queryHelper(helpers, "docker-credential-" + store, server), server);
   }
 
-  /** Like {@link #login}, but reads only the file's {@code auths}, and runs no helper. */
-  public Optional<String> inlineLogin(String server) throws IOException {
+  /** Like {@link #authHeader}, but reads only the file's {@code auths}, and runs no helper. */
+  public Optional<String> inlineAuthHeader(String server) throws IOException {
     return encodeHeader(readAuthEntry(config.path("auths"), server), server);
   }
 
@@ -97,7 +97,7 @@ public final class DockerConfig {
     }
   }
 
-  private static ObjectNode queryHelper(Helpers helpers, String program, String server)
+  private static ObjectNode queryHelper(HelperRunner helpers, String program, String server)
       throws IOException {
     JsonNode response = parse(helpers.get(program, server).orElse(""), "the answer of " + program);
     String user = response.path("Username").asText();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * secret, and they reach logs and the errors of tasks.
  */
 record HelperProcesses(Map<String, String> environment, Duration timeout)
-    implements DockerConfig.Helpers {
+    implements DockerConfig.HelperRunner {
   private static final int MAX_OUTPUT_BYTES = 64 * 1024;
 
   @Override

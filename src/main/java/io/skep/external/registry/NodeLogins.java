@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 public final class NodeLogins {
   /** For a node that has no logins of its own. */
   public static final NodeLogins NONE =
-      new NodeLogins(new LoginSettings(List.of(), Optional.empty(), Duration.ZERO));
+      new NodeLogins(new RegistryLoginSettings(List.of(), Optional.empty(), Duration.ZERO));
 
-  public interface Attempt<T> {
+  public interface RegistryRequest<T> {
     /** Sends the request with this {@code X-Registry-Auth} value; empty for no login. */
     T send(String login) throws InterruptedException;
   }
@@ -25,23 +25,24 @@ public final class NodeLogins {
   /** The last attempt's result, and a hint to append to the error if refused (else empty). */
   public record Outcome<T>(T result, String refusalHint) {}
 
-  private final LoginSettings settings;
+  private final RegistryLoginSettings settings;
   private final Map<String, String> environment;
   private final LongSupplier nanoClock;
-  private final Map<String, OwnLogin> nodeLogins = new ConcurrentHashMap<>();
+  private final Map<String, OwnLogin> loginsByServer = new ConcurrentHashMap<>();
 
-  public NodeLogins(LoginSettings settings) {
+  public NodeLogins(RegistryLoginSettings settings) {
     this(settings, System.getenv(), System::nanoTime);
   }
 
-  NodeLogins(LoginSettings settings, Map<String, String> environment, LongSupplier nanoClock) {
+  NodeLogins(
+      RegistryLoginSettings settings, Map<String, String> environment, LongSupplier nanoClock) {
     this.settings = settings;
     this.environment = environment;
     this.nanoClock = nanoClock;
   }
 
   /** Whether the node's own login may be used for this image. */
-  public boolean covers(String image) {
+  public boolean mayBeUsedFor(String image) {
     return settings.covers(image);
   }
 
@@ -50,11 +51,11 @@ public final class NodeLogins {
    * Docker Swarm, the service's login (empty for none) is tried whichever registry it names.
    */
   public <T> Outcome<T> tryLogins(
-      String image, String serviceLogin, Attempt<T> attempt, Predicate<T> isRefusal)
+      String image, String serviceLogin, RegistryRequest<T> attempt, Predicate<T> isRefusal)
       throws InterruptedException {
     Login login = Login.of(serviceLogin);
     Outcome<T> outcome =
-        covers(image)
+        mayBeUsedFor(image)
             ? tryWithNodeLogin(image, serviceLogin, attempt, isRefusal)
             : new Outcome<>(attempt.send(serviceLogin), "");
     String mismatchHint = login.isFor(image) ? "" : " (the stored login is for another registry)";
@@ -64,7 +65,7 @@ public final class NodeLogins {
   }
 
   private <T> Outcome<T> tryWithNodeLogin(
-      String image, String serviceLogin, Attempt<T> attempt, Predicate<T> isRefusal)
+      String image, String serviceLogin, RegistryRequest<T> attempt, Predicate<T> isRefusal)
       throws InterruptedException {
     Optional<T> storedResult =
         Login.of(serviceLogin).isEmpty()
@@ -74,7 +75,7 @@ public final class NodeLogins {
       return new Outcome<>(storedResult.get(), "");
     }
     OwnLogin source =
-        nodeLogins.computeIfAbsent(
+        loginsByServer.computeIfAbsent(
             DockerConfig.server(image),
             server -> new OwnLogin(server, settings, environment, nanoClock));
     OwnLogin.Lookup lookup = source.get("");

@@ -39,7 +39,7 @@ final class OwnLogin {
   }
 
   private final String server;
-  private final LoginSettings settings;
+  private final RegistryLoginSettings settings;
   private final Map<String, String> environment;
   private final LongSupplier nanoClock;
   private final ReentrantLock lookupLock = new ReentrantLock();
@@ -48,7 +48,7 @@ final class OwnLogin {
 
   OwnLogin(
       String server,
-      LoginSettings settings,
+      RegistryLoginSettings settings,
       Map<String, String> environment,
       LongSupplier nanoClock) {
     this.server = server;
@@ -103,7 +103,7 @@ final class OwnLogin {
     Path file = directory.resolve("config.json");
     try {
       return new DockerConfig(TextFile.read(file), file.toString())
-          .login(server, new HelperProcesses(helperEnvironment(directory), settings.timeout()))
+          .authHeader(server, new HelperProcesses(helperEnvironment(directory), settings.timeout()))
           .map(login -> new Lookup(login, ""))
           .orElseGet(() -> new Lookup("", file + " gives none for this registry"));
     } catch (IOException e) {

@@ -15,19 +15,19 @@ final class Batch {
     this.appends = List.copyOf(appends);
     long index = firstIndex;
     for (var append : appends) {
-      int remaining = append.events().size();
+      int remainingInAppend = append.events().size();
       for (var event : append.events()) {
-        rows.add(row(append, event, --remaining, term, index++));
+        rows.add(row(append, event, --remainingInAppend, term, index++));
       }
     }
   }
 
   private static LogRow row(
-      Append append, Append.Event event, int remaining, long term, long index) {
+      Append append, Append.Event event, int remainingInAppend, long term, long index) {
     return new LogRow(
         index,
         term,
-        remaining,
+        remainingInAppend,
         event.writtenAt(),
         append.persistenceId(),
         event.sequenceNr(),

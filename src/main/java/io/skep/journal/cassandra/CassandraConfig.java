@@ -42,12 +42,12 @@ public record CassandraConfig(
     Duration pollInterval,
     Duration holdTimeout,
     long maxQueuedBytes) {
-  public static final String JOURNAL = "skep.cassandra-journal";
+  public static final String JOURNAL_PLUGIN_ID = "skep.cassandra-journal";
 
   /** The path of pekko-persistence-cassandra's settings for this journal. */
   static final String PLUGIN = "skep.cassandra-plugin";
 
-  public static final String SNAPSHOTS = PLUGIN + ".snapshot";
+  public static final String SNAPSHOT_PLUGIN_ID = PLUGIN + ".snapshot";
 
   private static final int LONG_TIMEOUT_FACTOR = 15;
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
@@ -97,8 +97,8 @@ public record CassandraConfig(
   public static Config withPluginSettings(Config root) {
     var keyspace = of(root).keyspace();
     Map<String, Object> settings = new HashMap<>();
-    settings.put("pekko.persistence.journal.plugin", JOURNAL);
-    settings.put("pekko.persistence.snapshot-store.plugin", SNAPSHOTS);
+    settings.put("pekko.persistence.journal.plugin", JOURNAL_PLUGIN_ID);
+    settings.put("pekko.persistence.snapshot-store.plugin", SNAPSHOT_PLUGIN_ID);
     settings.put(PLUGIN + ".session-provider", CassandraSessions.class.getName());
     settings.put(PLUGIN + ".events-by-tag.enabled", false);
     settings.put(PLUGIN + ".snapshot.class", CassandraSnapshots.class.getName());

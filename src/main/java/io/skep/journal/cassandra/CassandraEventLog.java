@@ -33,9 +33,9 @@ final class CassandraEventLog implements EventLog {
 
   private final Supplier<Optional<Tables>> tables;
   private final CommitTracker commits;
-  private final LogGuard guard;
-  private final PayloadSealer sealer;
-  private final String description;
+  private final LogGuard lossGuard;
+  private final PayloadEncryptor encryptor;
+  private final String cassandraAddresses;
   private final RecentEvents recent = new RecentEvents();
   private final Set<LogSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
@@ -43,14 +43,14 @@ final class CassandraEventLog implements EventLog {
   CassandraEventLog(
       Supplier<Optional<Tables>> tables,
       CommitTracker commits,
-      LogGuard guard,
-      PayloadSealer sealer,
-      String description) {
+      LogGuard lossGuard,
+      PayloadEncryptor encryptor,
+      String cassandraAddresses) {
     this.tables = tables;
     this.commits = commits;
-    this.guard = guard;
-    this.sealer = sealer;
-    this.description = description;
+    this.lossGuard = lossGuard;
+    this.encryptor = encryptor;
+    this.cassandraAddresses = cassandraAddresses;
   }
 
   @Override
@@ -60,7 +60,7 @@ final class CassandraEventLog implements EventLog {
 
   @Override
   public long highestSeenIndex() {
-    return Math.max(lastIndex(), guard.highestSeenIndex());
+    return Math.max(lastIndex(), lossGuard.highestSeenIndex());
   }
 
   @Override
@@ -147,7 +147,7 @@ final class CassandraEventLog implements EventLog {
     try {
       return query.apply(connected.get());
     } catch (EventsLostException e) {
-      guard.recordLoss(e.loss());
+      lossGuard.recordLoss(e.loss());
       throw unreachable(String.valueOf(e.getMessage()));
     } catch (DriverException e) {
       throw unreachable(String.valueOf(e.getMessage()));
@@ -155,7 +155,7 @@ final class CassandraEventLog implements EventLog {
   }
 
   private JournalUnavailableException unreachable(String reason) {
-    return new JournalUnavailableException(Reason.DATABASE, description + ": " + reason);
+    return new JournalUnavailableException(Reason.DATABASE, cassandraAddresses + ": " + reason);
   }
 
   private List<StoredEvent> readPage(Tables connected, long from, int limit) {
@@ -176,7 +176,7 @@ final class CassandraEventLog implements EventLog {
       throw new EventsLostException(
           termHistory
               .firstGap(connected.log().positions(next, to), next, to)
-              .orElse(Loss.ofLog(next, next)));
+              .orElse(LostRows.ofLog(next, next)));
     }
     return found;
   }
@@ -245,7 +245,7 @@ final class CassandraEventLog implements EventLog {
 
   private StoredEvent toEvent(LogRow row) {
     var event = toStoredEvent(row);
-    return row.isTermOpened()
+    return row.isFirstOfTerm()
         ? event
         : EmptiedPayload.digestIn(row.payload().bytes()).map(event::emptied).orElse(event);
   }
@@ -261,12 +261,12 @@ final class CassandraEventLog implements EventLog {
         encryptedBlob.serializerId(),
         encryptedBlob.manifest(),
         () ->
-            row.isTermOpened()
+            row.isFirstOfTerm()
                 ? encryptedBlob.bytes()
-                : sealer.decryptEvent(encryptedBlob, row.persistenceId(), row.sequenceNr()),
+                : encryptor.decryptEvent(encryptedBlob, row.persistenceId(), row.sequenceNr()),
         self ->
-            row.isTermOpened()
+            row.isFirstOfTerm()
                 ? TermOpened.read(encryptedBlob.bytes())
-                : sealer.decode(encryptedBlob, self.bytes()));
+                : encryptor.decode(encryptedBlob, self.bytes()));
   }
 }

@@ -47,7 +47,7 @@ public final class CassandraJournal implements SwarmJournal {
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
-  private final PayloadSealer sealer; // serializes and encrypts payloads
+  private final PayloadEncryptor sealer; // serializes and encrypts payloads
   private final CommitTracker commits = new CommitTracker();
   private final LogGuard guard; // detects that Cassandra has lost events
   private final CassandraEventLog log;
@@ -70,7 +70,7 @@ public final class CassandraJournal implements SwarmJournal {
     this.config = config;
     this.elections = elections;
     this.node = node;
-    this.sealer = new PayloadSealer(cipher, new PekkoPayloadCodec(system));
+    this.sealer = new PayloadEncryptor(cipher, new PekkoPayloadCodec(system));
     this.guard = new LogGuard(commits, localTail, node);
     this.log =
         new CassandraEventLog(
@@ -133,12 +133,12 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   @Override
-  public CompletionStage<Void> releaseReserve() {
-    return elections.releaseReserve();
+  public CompletionStage<Void> releaseDiskReserve() {
+    return elections.releaseDiskReserve();
   }
 
   @Override
-  public Optional<JournalUnavailableException> unavailable() {
+  public Optional<JournalUnavailableException> whyUnavailable() {
     return Optional.ofNullable(loop.unavailable());
   }
 
@@ -197,7 +197,7 @@ public final class CassandraJournal implements SwarmJournal {
     return ClusterRiskMonitor.get(system);
   }
 
-  PayloadSealer sealer() {
+  PayloadEncryptor encryptor() {
     return sealer;
   }
 
@@ -233,7 +233,10 @@ public final class CassandraJournal implements SwarmJournal {
     var keyspace =
         new LogTakeover.Keyspace(
             config.keyspace(),
-            system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found"));
+            system
+                .settings()
+                .config()
+                .getBoolean(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found"));
     var logTakeover = new LogTakeover(connected, commits, guard, sealer, processId, node, keyspace);
     return new JournalLoop.Connection(
         connected, logTakeover, new Committer(connected, commits, logTakeover));

@@ -35,39 +35,42 @@ public final class CassandraKeyspace {
   }
 
   /** Opens the keyspace for reading its events; fails if it is empty. */
-  public static EventSource source(Config root, PayloadCipher cipher) {
-    return open(root, cipher, false, CassandraKeyspace::source);
+  public static EventSource source(Config rootConfig, PayloadCipher cipher) {
+    return open(rootConfig, cipher, false, CassandraKeyspace::source);
   }
 
   /**
    * Opens the keyspace as the target of a new or resumed copy; fails if it has a swarm's events.
    * Creates missing tables if the configuration permits.
    */
-  public static EventTarget target(Config root, PayloadCipher cipher) {
-    return open(root, cipher, true, CassandraKeyspace::target);
+  public static EventTarget target(Config rootConfig, PayloadCipher cipher) {
+    return open(rootConfig, cipher, true, CassandraKeyspace::target);
   }
 
-  public static JournalRepair repair(Config root, PayloadCipher cipher, Path journal) {
+  public static JournalRepair repair(Config rootConfig, PayloadCipher cipher, Path journalDir) {
     return open(
-        root, cipher, false, keyspace -> keyspace.repair(cipher, TailFiles.inJournal(journal)));
+        rootConfig,
+        cipher,
+        false,
+        keyspace -> keyspace.repair(cipher, TailFiles.inJournal(journalDir)));
   }
 
   private static <T> T open(
-      Config root, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
-    var config = CassandraConfig.of(root).withLongTimeout();
+      Config rootConfig, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
+    var config = CassandraConfig.of(rootConfig).withLongTimeout();
     CqlSession session;
     try {
       session = CassandraSessions.connect(config, isNew).toCompletableFuture().join();
     } catch (IOException | CompletionException | DriverException e) {
-      throw new CopyFailedException(config.description() + ": " + CassandraSessions.reason(e));
+      throw new CopyFailedException(config.description() + ": " + CassandraSessions.rootMessage(e));
     }
     try {
       return use.apply(
           new CassandraKeyspace(
-              config, new KeyCheck(cipher), session, root.getLong(PARTITION_SIZE)));
+              config, new KeyCheck(cipher), session, rootConfig.getLong(PARTITION_SIZE)));
     } catch (DriverException e) {
       session.close();
-      throw new CopyFailedException(config.description() + ": " + CassandraSessions.reason(e));
+      throw new CopyFailedException(config.description() + ": " + CassandraSessions.rootMessage(e));
     } catch (RuntimeException e) {
       session.close();
       throw e;
@@ -76,7 +79,7 @@ public final class CassandraKeyspace {
 
   private EventSource source() {
     var tables = Tables.prepare(session, config.keyspace(), partitionSize);
-    var openTerm = tables.terms().readOpenTermSerial();
+    var openTerm = tables.terms().readCurrentTerm();
     if (openTerm.term() == 0) {
       throw new CopyFailedException("keyspace " + config.keyspace() + " has no events");
     }
@@ -84,13 +87,14 @@ public final class CassandraKeyspace {
     return new CassandraEventSource(tables, session::close);
   }
 
-  private JournalRepair repair(PayloadCipher cipher, TailFiles files) {
+  private JournalRepair repair(PayloadCipher cipher, TailFiles localRows) {
     var tables = Tables.prepare(session, config.keyspace(), partitionSize);
-    var openTerm = tables.terms().readOpenTermSerial();
+    var openTerm = tables.terms().readCurrentTerm();
     if (openTerm.keyCheck().isPresent()) {
       requireOwnSwarm(openTerm);
     }
-    return new JournalRepair(tables, new KeyspaceScans(session, config.keyspace()), cipher, files);
+    return new JournalRepair(
+        tables, new KeyspaceScans(session, config.keyspace()), cipher, localRows);
   }
 
   private void requireOwnSwarm(TermTable.OpenTerm openTerm) {

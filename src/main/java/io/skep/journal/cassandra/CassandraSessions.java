@@ -38,18 +38,19 @@ public final class CassandraSessions implements CqlSessionProvider {
     this.onFailure = CassandraJournalExtension.get(system)::setConnectError;
     this.config = CassandraConfig.of(system.settings().config());
     // "may-found" is on if the swarm may be created in an empty keyspace.
-    this.isNewSwarm = system.settings().config().getBoolean(CassandraConfig.JOURNAL + ".may-found");
+    this.isNewSwarm =
+        system.settings().config().getBoolean(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found");
   }
 
   @Override
   public Future<CqlSession> connect(ExecutionContext executor) {
     var connected = new CompletableFuture<CqlSession>();
-    attempt(connected);
+    connectWithRetry(connected);
     return FutureConverters.asScala(connected);
   }
 
   /** Connects, retrying until it succeeds. The driver's own retries would not report the errors. */
-  private void attempt(CompletableFuture<CqlSession> connected) {
+  private void connectWithRetry(CompletableFuture<CqlSession> connected) {
     CompletionStage<CqlSession> attempt;
     try {
       attempt = connect(config, isNewSwarm, config.requireSync(), this::startRiskMonitor);
@@ -76,22 +77,22 @@ public final class CassandraSessions implements CqlSessionProvider {
   }
 
   private void scheduleRetry(CompletableFuture<CqlSession> connected, Throwable error) {
-    onFailure.accept(reason(error));
+    onFailure.accept(rootMessage(error));
     if (system.whenTerminated().isCompleted()) {
       connected.completeExceptionally(error);
     } else {
       CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-          .execute(() -> attempt(connected));
+          .execute(() -> connectWithRetry(connected));
     }
   }
 
   /** The error of the first node that was contacted, without wrapping exceptions. */
-  public static String reason(Throwable error) {
+  public static String rootMessage(Throwable error) {
     var root = error;
     for (var next = error; next != null; next = next.getCause()) {
       root = next;
       if (next instanceof AllNodesFailedException all && !all.getAllErrors().isEmpty()) {
-        return reason(all.getAllErrors().values().iterator().next().getFirst());
+        return rootMessage(all.getAllErrors().values().iterator().next().getFirst());
       }
     }
     return root instanceof ClosedChannelException
@@ -126,7 +127,9 @@ public final class CassandraSessions implements CqlSessionProvider {
                   inspector.syncRefusal().ifPresent(CassandraSessions::refuse);
                 }
                 if (isNewSwarm && config.createSchema()) {
-                  Schema.create(session, config, Schema.JOURNAL).toCompletableFuture().join();
+                  Schema.create(session, config, Schema.JOURNAL_SCRIPT)
+                      .toCompletableFuture()
+                      .join();
                 }
                 onConnected.accept(inspector);
                 return session;

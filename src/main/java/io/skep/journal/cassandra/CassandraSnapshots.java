@@ -33,7 +33,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
   @Override
   public Future<Option<SelectedSnapshot>> loadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    var refusal = journal.unavailable();
+    var refusal = journal.whyUnavailable();
     if (refusal.isPresent()) {
       return failed(refusal.get());
     }
@@ -65,7 +65,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
     return SelectedSnapshot.create(
         metadata,
         journal
-            .sealer()
+            .encryptor()
             .readSnapshot(encryptedBlob, metadata.persistenceId(), metadata.sequenceNr()));
   }
 
@@ -75,7 +75,9 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
       withoutEvents.add(metadata.persistenceId());
     }
     var encryptedBlob =
-        journal.sealer().sealSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
+        journal
+            .encryptor()
+            .encryptSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
     return super.saveAsync(metadata, new SealedSnapshot(encryptedBlob));
   }
 

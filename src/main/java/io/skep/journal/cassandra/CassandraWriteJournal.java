@@ -58,21 +58,24 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
 
   private Append toAppend(List<PersistentRepr> events) {
     var first = events.getFirst();
-    var sealed = new ArrayList<Append.Event>(events.size());
+    var encrypted = new ArrayList<Append.Event>(events.size());
     for (var event : events) {
       if (event.metadata().isDefined()) {
         throw new IllegalArgumentException(
             event.persistenceId() + ": metadata (expected: none, this journal keeps none)");
       }
       var payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
-      sealed.add(
+      encrypted.add(
           new Append.Event(
               event.sequenceNr(),
               event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
               event.manifest(),
-              journal.sealer().sealEvent(payload, event.persistenceId(), event.sequenceNr())));
+              journal
+                  .encryptor()
+                  .encryptEvent(payload, event.persistenceId(), event.sequenceNr())));
     }
-    return new Append(first.persistenceId(), first.writerUuid(), sealed, new CompletableFuture<>());
+    return new Append(
+        first.persistenceId(), first.writerUuid(), encrypted, new CompletableFuture<>());
   }
 
   @Override
@@ -140,7 +143,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   private PersistentRepr toPersistentRepr(String persistenceId, EntityTable.EntityRow stored) {
     return PersistentRepr.apply(
             journal
-                .sealer()
+                .encryptor()
                 .readEvent(stored.event().payload(), persistenceId, stored.sequenceNr()),
             stored.sequenceNr(),
             persistenceId,

@@ -7,10 +7,11 @@ import java.util.Optional;
 /**
  * The nodes and keyspace settings that a Cassandra cluster reports.
  *
- * @param journal the keyspace of the journal; empty if it does not exist yet
- * @param auth the keyspace {@code system_auth}; empty if this manager uses no password
+ * @param journalKeyspace the keyspace of the journal; empty if it does not exist yet
+ * @param authKeyspace the keyspace {@code system_auth}; empty if this manager uses no password
  */
-record ClusterFacts(List<Member> nodes, Optional<Keyspace> journal, Optional<Keyspace> auth) {
+record ClusterFacts(
+    List<Member> nodes, Optional<Keyspace> journalKeyspace, Optional<Keyspace> authKeyspace) {
   record Member(String address, String datacenter, Sync sync) {}
 
   /** When a node syncs its commit log to disk. */

@@ -73,9 +73,9 @@ record ClusterInspector(CqlSession session, CassandraConfig config, NodeOutages 
         settings.put(text(row, "name"), text(row, "value"));
       }
     } catch (QueryValidationException e) {
-      return new Sync.Unknown(CassandraSessions.reason(e));
+      return new Sync.Unknown(CassandraSessions.rootMessage(e));
     } catch (DriverException e) {
-      return new Sync.Unreachable(CassandraSessions.reason(e));
+      return new Sync.Unreachable(CassandraSessions.rootMessage(e));
     }
     var mode = settings.getOrDefault("commitlog_sync", "");
     return switch (mode) {

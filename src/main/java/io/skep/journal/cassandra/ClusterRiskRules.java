@@ -32,8 +32,8 @@ final class ClusterRiskRules {
   static List<ClusterRisk> of(ClusterFacts facts, String datacenter) {
     var risks = new ClusterRiskRules(facts);
     risks.checkSync();
-    facts.journal().ifPresent(risks::checkJournalKeyspace);
-    facts.auth().ifPresent(risks::checkAuthKeyspace);
+    facts.journalKeyspace().ifPresent(risks::checkJournalKeyspace);
+    facts.authKeyspace().ifPresent(risks::checkAuthKeyspace);
     risks.checkNodes(datacenter);
     return List.copyOf(risks.found);
   }

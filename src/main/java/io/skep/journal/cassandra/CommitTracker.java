@@ -50,7 +50,7 @@ final class CommitTracker {
     if (current.newestRecordedTerm() != termHistory.newestTerm()) {
       readTerms(tables);
     }
-    return advance(
+    return markCommitted(
         committedPrefix(termHistory.contiguousRows(rows, lastIndex() + 1), current.term()));
   }
 
@@ -68,7 +68,7 @@ final class CommitTracker {
    */
   List<LogRow> readAfterTakeover(Tables tables) {
     readTerms(tables);
-    return advance(
+    return markCommitted(
         termHistory.contiguousRows(
             tables.log().page(lastIndex(), LogTable.PAGE_SIZE), lastIndex() + 1));
   }
@@ -77,7 +77,7 @@ final class CommitTracker {
   private void readTerms(Tables tables) {
     var terms = tables.terms().readHistory(termHistory);
     if (lastIndex() > 0 && !terms.isValid(last.term(), lastIndex())) {
-      throw new EventsLostException(Loss.upTo(terms.lastIndexOf(last.term()) + 1, last));
+      throw new EventsLostException(LostRows.upTo(terms.lastIndexOf(last.term()) + 1, last));
     }
     termHistory = terms;
   }
@@ -87,7 +87,7 @@ final class CommitTracker {
     termHistory = termHistory.with(term, lastIndex() + 1);
   }
 
-  synchronized List<LogRow> advance(List<LogRow> rows) {
+  synchronized List<LogRow> markCommitted(List<LogRow> rows) {
     if (!rows.isEmpty()) {
       rows.forEach(ranges::add);
       last = rows.getLast().position();

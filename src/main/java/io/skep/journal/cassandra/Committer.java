@@ -41,7 +41,7 @@ final class Committer {
         backToBack ? CompletableFuture.completedFuture(true) : tables.log().existsAsync(previous);
     tables.entityWriter().write(batch.rows());
     if (!Replies.await(previousExists)) {
-      throw new EventsLostException(Loss.upTo(previous.index(), previous));
+      throw new EventsLostException(LostRows.upTo(previous.index(), previous));
     }
     tables.log().write(batch.rows());
     takeover.requireStillLeader(term);

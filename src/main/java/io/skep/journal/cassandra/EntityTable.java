@@ -117,7 +117,7 @@ final class EntityTable {
           wantsMore[0] = consumer.test(entityRow);
           return wantsMore[0];
         });
-    var loss = wantsMore[0] ? gapCheck.missing(this) : Optional.<Loss>empty();
+    var loss = wantsMore[0] ? gapCheck.missing(this) : Optional.<LostRows>empty();
     if (loss.isPresent()) {
       throw new EventsLostException(loss.get());
     }
@@ -138,7 +138,7 @@ final class EntityTable {
       var rows =
           largeRows.read(
               selectEvents.bind(persistenceId, partition, from, to),
-              LargeRows.Series.ofEntity(persistenceId),
+              LargeRows.RowSequence.ofEntity(persistenceId),
               last + 1);
       while (rows.hasNext()) {
         var entityRow = toEntityRow(rows.next());

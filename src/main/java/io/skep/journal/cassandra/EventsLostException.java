@@ -2,15 +2,15 @@ package io.skep.journal.cassandra;
 
 /** Thrown when Cassandra is missing rows that it acknowledged. The journal must then not write. */
 final class EventsLostException extends RuntimeException {
-  private final transient Loss loss;
+  private final transient LostRows loss;
   private final boolean confirmed;
 
   /** For a loss that a read or write has encountered and that is not yet confirmed. */
-  EventsLostException(Loss loss) {
+  EventsLostException(LostRows loss) {
     this(loss, "", false);
   }
 
-  private EventsLostException(Loss loss, String reporter, boolean confirmed) {
+  private EventsLostException(LostRows loss, String reporter, boolean confirmed) {
     super(
         "it has lost "
             + loss.describe()
@@ -23,7 +23,7 @@ final class EventsLostException extends RuntimeException {
   }
 
   /** For a loss that was verified and reported, by the named manager or (if empty) by this one. */
-  static EventsLostException confirmed(Loss loss, String reporter) {
+  static EventsLostException confirmed(LostRows loss, String reporter) {
     return new EventsLostException(loss, reporter, true);
   }
 
@@ -31,7 +31,7 @@ final class EventsLostException extends RuntimeException {
     return confirmed;
   }
 
-  Loss loss() {
+  LostRows loss() {
     return loss;
   }
 }

@@ -254,7 +254,7 @@ final class JournalLoop implements Runnable {
 
   private void onCommitted(List<LogRow> rows) {
     nextBatchWasQueued = !queue.isEmpty();
-    publish(commits.advance(rows));
+    publish(commits.markCommitted(rows));
   }
 
   private void publish(List<LogRow> rows) {

@@ -28,7 +28,7 @@ public final class JournalRepair implements AutoCloseable {
   private final Tables tables;
   private final KeyspaceScans scans;
   private final PayloadCipher cipher;
-  private final TailFiles files;
+  private final TailFiles localCopy;
 
   /**
    * The result of a check.
@@ -47,16 +47,16 @@ public final class JournalRepair implements AutoCloseable {
     List<CopiedEvent> createEvents(EventSource log, List<String> lost, long lastIntactIndex);
   }
 
-  JournalRepair(Tables tables, KeyspaceScans scans, PayloadCipher cipher, TailFiles files) {
+  JournalRepair(Tables tables, KeyspaceScans scans, PayloadCipher cipher, TailFiles localCopy) {
     this.tables = tables;
     this.scans = scans;
     this.cipher = cipher;
-    this.files = files;
+    this.localCopy = localCopy;
   }
 
   /** Reads the whole keyspace and changes nothing. Safe while managers are running. */
   public Findings check() throws IOException {
-    var lastSeen = files.lastSeen();
+    var lastSeen = localCopy.lastSeen();
     var inventory = translateErrors(() -> LogInventory.scan(tables, scans, lastSeen));
     return new Findings(
         inventory.end(),
@@ -70,7 +70,7 @@ public final class JournalRepair implements AutoCloseable {
    * returns how many were restored. Safe while managers are running.
    */
   public long refill(@Nullable EventSource backup) throws IOException {
-    var lastSeen = files.lastSeen();
+    var lastSeen = localCopy.lastSeen();
     var copies = new ArrayList<LogRefill.RowSource>();
     copies.add(this::readLocalRows);
     if (backup != null) {
@@ -81,7 +81,7 @@ public final class JournalRepair implements AutoCloseable {
 
   private void readLocalRows(Consumer<LogRow> consumer) {
     try {
-      for (var file : files.rowFiles()) {
+      for (var file : localCopy.rowFiles()) {
         RowFile.read(file).forEach(consumer);
       }
     } catch (IOException e) {
@@ -106,37 +106,37 @@ public final class JournalRepair implements AutoCloseable {
    * @throws CopyFailedException if valid events follow a gap
    */
   public Optional<Path> acceptLoss(String node, Instant now, LossNotice notice) throws IOException {
-    var lastSeen = files.lastSeen();
+    var lastSeen = localCopy.lastSeen();
     boolean accepted =
         translateErrors(
             () -> recordLoss(LogInventory.scan(tables, scans, lastSeen), node, now, notice));
-    if (!accepted || !Files.exists(files.directory())) {
+    if (!accepted || !Files.exists(localCopy.directory())) {
       return Optional.empty();
     }
     var movedTo =
-        files
+        localCopy
             .directory()
             .resolveSibling(
-                files.directory().getFileName()
+                localCopy.directory().getFileName()
                     + ".lost-"
                     + lastSeen.index()
                     + "-"
                     + now.getEpochSecond());
-    Directories.move(files.directory(), movedTo);
+    Directories.move(localCopy.directory(), movedTo);
     return Optional.of(movedTo);
   }
 
   private boolean recordLoss(LogInventory inventory, String node, Instant now, LossNotice notice) {
-    var holes = inventory.gaps();
-    if (holes.isEmpty() && inventory.replaced().isEmpty()) {
+    var gaps = inventory.gaps();
+    if (gaps.isEmpty() && inventory.replaced().isEmpty()) {
       return false;
     }
-    if (!holes.isEmpty() && inventory.present().length() > holes.getFirst().from()) {
+    if (!gaps.isEmpty() && inventory.present().length() > gaps.getFirst().from()) {
       throw new CopyFailedException(
           "the log goes on after the missing "
-              + holes.getFirst().describe()
+              + gaps.getFirst().describe()
               + ", and later events are never given up (expected: a repair from another manager or with --backup; or 'skep restore --at "
-              + (holes.getFirst().from() - 1)
+              + (gaps.getFirst().from() - 1)
               + " --to NEW-DIRECTORY --advertise-addr ADDRESS --take-over')");
     }
     // Snapshots may include the effects of the lost events.
@@ -152,7 +152,7 @@ public final class JournalRepair implements AutoCloseable {
       tables.entityWriter().write(rows);
       tables.log().write(rows);
     }
-    tables.reports().all().forEach(tables.reports()::remove);
+    tables.lossReports().all().forEach(tables.lossReports()::remove);
     return true;
   }
 
@@ -169,7 +169,7 @@ public final class JournalRepair implements AutoCloseable {
       throw new CopyFailedException(
           "the keyspace has no events (expected: a repair with --backup, or 'skep restore')");
     }
-    var openTerm = tables.terms().readOpenTermSerial();
+    var openTerm = tables.terms().readCurrentTerm();
     long term = Math.max(openTerm.term(), inventory.highestTerm()) + 1;
     var processId = UUID.randomUUID();
     LogRefill.requireApplied(
@@ -191,7 +191,8 @@ public final class JournalRepair implements AutoCloseable {
     try {
       return work.get();
     } catch (DriverException e) {
-      throw new CopyFailedException("Cassandra does not answer: " + CassandraSessions.reason(e));
+      throw new CopyFailedException(
+          "Cassandra does not answer: " + CassandraSessions.rootMessage(e));
     }
   }
 

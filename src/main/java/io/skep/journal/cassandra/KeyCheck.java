@@ -7,17 +7,17 @@ import java.util.Arrays;
 
 /** Encrypts a known text with the swarm's key, so that managers can recognize their keyspace. */
 record KeyCheck(PayloadCipher cipher) {
-  private static final String CONTEXT = "skep#key-check";
+  private static final String ASSOCIATED_DATA = "skep#key-check";
   private static final byte[] TEXT = "skep".getBytes(StandardCharsets.US_ASCII);
 
   byte[] create() {
-    return cipher.seal(TEXT, CONTEXT);
+    return cipher.seal(TEXT, ASSOCIATED_DATA);
   }
 
   /** Whether the bytes were produced by {@link #create} with the same key. */
   boolean matches(byte[] check) {
     try {
-      return Arrays.equals(cipher.open(check, CONTEXT), TEXT);
+      return Arrays.equals(cipher.open(check, ASSOCIATED_DATA), TEXT);
     } catch (EventUnreadableException anotherKey) {
       return false;
     }

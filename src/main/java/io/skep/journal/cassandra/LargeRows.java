@@ -42,22 +42,22 @@ final class LargeRows {
   private final PreparedStatement select;
 
   /** The series that have returned a large page, so their hints are read before the first page. */
-  private final Set<Series> largeSeries = ConcurrentHashMap.newKeySet();
+  private final Set<RowSequence> largeSeries = ConcurrentHashMap.newKeySet();
 
   /**
    * A sequence of rows that is read in the order of {@code positionColumn}. Its hints are in {@code
    * partition}, and {@code contentColumn} is the column that may be large.
    */
-  record Series(long partition, String positionColumn, String contentColumn) {
+  record RowSequence(long partition, String positionColumn, String contentColumn) {
     /** The rows of the log bucket that contains this index. */
-    static Series ofLog(long index) {
-      return new Series(
+    static RowSequence ofLog(long index) {
+      return new RowSequence(
           FIRST_HINT_PARTITION - index / LogTable.BUCKET_SIZE, "log_index", "payload");
     }
 
-    static Series ofEntity(String persistenceId) {
+    static RowSequence ofEntity(String persistenceId) {
       var hash = UUID.nameUUIDFromBytes(persistenceId.getBytes(StandardCharsets.UTF_8));
-      return new Series(
+      return new RowSequence(
           Long.MIN_VALUE + (hash.getMostSignificantBits() >>> 2), "sequence_nr", "event");
     }
   }
@@ -76,36 +76,36 @@ final class LargeRows {
   }
 
   /** Writes hints for the large rows among these; must be called before they go to the log. */
-  void writeHints(List<LogRow> rows) {
+  void writeSizeHints(List<LogRow> rows) {
     var sent = new ArrayList<CompletionStage<?>>();
     for (var row : rows) {
       if (row.size() > PageSizes.LARGE_ROW_BYTES) {
-        sent.add(writeHint(Series.ofLog(row.index()), row.index(), row));
-        sent.add(writeHint(Series.ofEntity(row.persistenceId()), row.sequenceNr(), row));
+        sent.add(writeHint(RowSequence.ofLog(row.index()), row.index(), row));
+        sent.add(writeHint(RowSequence.ofEntity(row.persistenceId()), row.sequenceNr(), row));
       }
     }
     Replies.awaitAll(sent);
   }
 
-  private CompletionStage<?> writeHint(Series series, long position, LogRow row) {
+  private CompletionStage<?> writeHint(RowSequence series, long position, LogRow row) {
     return session.executeAsync(insert.bind(series.partition(), position, row.size()));
   }
 
   /** Lazily reads the rows of a query that starts at the given position. */
-  Iterator<Row> read(BoundStatement query, Series series, long from) {
+  Iterator<Row> read(BoundStatement query, RowSequence series, long from) {
     var pagedRead = new PagedRead(query, series);
     return Pages.stream(() -> pagedRead.firstPage(from), pagedRead::pageAfter).iterator();
   }
 
   private final class PagedRead {
     private final BoundStatement query;
-    private final Series series;
+    private final RowSequence series;
     private final NavigableMap<Long, Integer> hints = new TreeMap<>();
     private long hintsEnd;
     private int maxRowBytes;
     private @Nullable ByteBuffer pagingState;
 
-    PagedRead(BoundStatement query, Series series) {
+    PagedRead(BoundStatement query, RowSequence series) {
       this.query = query;
       this.series = series;
     }

@@ -144,7 +144,7 @@ final class LocalTail implements AutoCloseable {
       newerBytes += Files.size(file);
     }
     if (!expired.isEmpty()) {
-      files.writeSeenFile(upTo);
+      files.writeLastSeen(upTo);
     }
     for (var file : expired) {
       Files.deleteIfExists(file);

@@ -16,18 +16,18 @@ final class LogCheck {
   }
 
   /** Returns the missing events up to one that a manager has seen; empty if that event is there. */
-  Optional<Loss> lossUpTo(LogRowPosition seen) {
+  Optional<LostRows> lossUpTo(LogRowPosition seen) {
     if (seen.index() == 0) {
       return Optional.empty();
     }
     var terms = tables.terms().readHistory(TermHistory.NONE);
     if (terms.termAt(seen.index()) > seen.term()) {
-      return Optional.of(Loss.upTo(terms.lastIndexOf(seen.term()) + 1, seen));
+      return Optional.of(LostRows.upTo(terms.lastIndexOf(seen.term()) + 1, seen));
     }
     if (terms.isValid(seen.term(), seen.index()) && Replies.await(tables.log().existsAsync(seen))) {
       return Optional.empty();
     }
-    return Optional.of(Loss.upTo(lastValidBefore(seen.index(), terms) + 1, seen));
+    return Optional.of(LostRows.upTo(lastValidBefore(seen.index(), terms) + 1, seen));
   }
 
   private long lastValidBefore(long index, TermHistory terms) {
@@ -43,7 +43,7 @@ final class LogCheck {
   }
 
   /** Returns the first gap after an index: missing events that are followed by later ones. */
-  Optional<Loss> gapAfter(long index) {
+  Optional<LostRows> gapAfter(long index) {
     long highest = tables.log().highestIndex(index);
     // A term is recorded before its rows are written, so these terms explain all rows seen so far.
     var terms = tables.terms().readHistory(TermHistory.NONE);
@@ -65,7 +65,7 @@ final class LogCheck {
   }
 
   /** Returns the first gap in a range of committed events. Both bounds are inclusive. */
-  Optional<Loss> gapIn(long from, long to) {
+  Optional<LostRows> gapIn(long from, long to) {
     return from > to
         ? Optional.empty()
         : tables
@@ -75,7 +75,7 @@ final class LogCheck {
   }
 
   /** Returns the part of a loss that is still missing; empty if the rows are back. */
-  Optional<Loss> remainingLoss(Loss loss) {
+  Optional<LostRows> remainingLoss(LostRows loss) {
     if (loss.isInLog()) {
       var seen =
           loss.term() == 0 ? LogRowPosition.START : new LogRowPosition(loss.to(), loss.term());

@@ -19,22 +19,22 @@ final class LogGuard {
 
   private final CommitTracker commits;
   private final LocalTail localTail;
-  private final String node;
-  private final AtomicReference<@Nullable Loss> knownLoss = new AtomicReference<>();
+  private final String managerName;
+  private final AtomicReference<@Nullable LostRows> knownLoss = new AtomicReference<>();
   private volatile boolean needsFullCheck = true;
   private long lastCheck;
   private long lastScrub = System.nanoTime() - SCRUB_INTERVAL_NANOS;
   private long indexAtLastCheck = -1;
   private long scrubbedUpTo;
 
-  LogGuard(CommitTracker commits, LocalTail localTail, String node) {
+  LogGuard(CommitTracker commits, LocalTail localTail, String managerName) {
     this.commits = commits;
     this.localTail = localTail;
-    this.node = node;
+    this.managerName = managerName;
   }
 
   /** Records a loss that a read has found. May be called by any thread. */
-  void recordLoss(Loss loss) {
+  void recordLoss(LostRows loss) {
     knownLoss.compareAndSet(null, loss);
     needsFullCheck = true;
   }
@@ -80,7 +80,7 @@ final class LogGuard {
     var lastSeen = localTail.lastSeen();
     var loss = check.gapAfter(commits.lastIndex()).or(() -> check.lossUpTo(lastSeen));
     if (loss.isEmpty() && commits.lastIndex() < lastSeen.index()) {
-      loss = Optional.of(Loss.upTo(commits.lastIndex() + 1, lastSeen));
+      loss = Optional.of(LostRows.upTo(commits.lastIndex() + 1, lastSeen));
     }
     if (loss.isPresent()) {
       recordLoss(loss.get());
@@ -89,13 +89,13 @@ final class LogGuard {
     requireNoReport(tables, check);
   }
 
-  private Optional<Loss> findLoss(Tables tables, LogCheck check) {
+  private Optional<LostRows> findLoss(Tables tables, LogCheck check) {
     var lastSeen = localTail.lastSeen();
     boolean lastSeenExists =
         !needsFullCheck
             && commits.isCommitted(lastSeen.term(), lastSeen.index())
             && Replies.await(tables.log().existsAsync(lastSeen));
-    var loss = lastSeenExists ? Optional.<Loss>empty() : check.lossUpTo(lastSeen);
+    var loss = lastSeenExists ? Optional.<LostRows>empty() : check.lossUpTo(lastSeen);
     boolean isStalled = indexAtLastCheck == commits.lastIndex();
     indexAtLastCheck = commits.lastIndex();
     if (loss.isPresent()
@@ -108,7 +108,7 @@ final class LogGuard {
   }
 
   /** Checks the next range of already read events for gaps, wrapping around at the end. */
-  private Optional<Loss> scrub(LogCheck check) {
+  private Optional<LostRows> scrub(LogCheck check) {
     long to = Math.min(commits.lastIndex(), scrubbedUpTo + SCRUB_EVENTS);
     var gap = check.gapIn(scrubbedUpTo + 1, to);
     if (gap.isEmpty()) {
@@ -117,22 +117,22 @@ final class LogGuard {
     return gap;
   }
 
-  private EventsLostException report(Tables tables, Loss loss) {
-    var report = new LossReports.Report(loss, node);
-    if (tables.reports().all().stream().noneMatch(other -> other.loss().equals(loss))) {
-      tables.reports().add(report);
+  private EventsLostException report(Tables tables, LostRows loss) {
+    var report = new LossReports.Report(loss, managerName);
+    if (tables.lossReports().all().stream().noneMatch(other -> other.loss().equals(loss))) {
+      tables.lossReports().add(report);
     }
     return EventsLostException.confirmed(loss, "");
   }
 
   private void requireNoReport(Tables tables, LogCheck check) {
-    for (var report : tables.reports().all()) {
+    for (var report : tables.lossReports().all()) {
       var remaining = check.remainingLoss(report.loss());
       if (remaining.isPresent()) {
         throw EventsLostException.confirmed(
-            remaining.get(), report.reporter().equals(node) ? "" : report.reporter());
+            remaining.get(), report.reporter().equals(managerName) ? "" : report.reporter());
       }
-      tables.reports().remove(report);
+      tables.lossReports().remove(report);
     }
   }
 }

@@ -20,7 +20,7 @@ record LogInventory(
     long end,
     BitSet present,
     BitSet notInEntities,
-    List<Loss> replaced,
+    List<LostRows> replaced,
     long highestTerm) {
 
   /** Scans the keyspace, given the newest event that this manager has seen. */
@@ -32,8 +32,8 @@ record LogInventory(
     scans.forEachEntityRow(row -> markIfValid(inEntities, row, terms));
     var present = new BitSet();
     var notInEntities = new BitSet();
-    var expectedRanges = new LinkedHashSet<Loss>();
-    var reported = tables.reports().all().stream().map(LossReports.Report::loss).toList();
+    var expectedRanges = new LinkedHashSet<LostRows>();
+    var reported = tables.lossReports().all().stream().map(LossReports.Report::loss).toList();
     var lastOfUnrecordedTerm = LogRowPosition.START;
     for (var rows = tables.log().rows(1, highest); rows.hasNext(); ) {
       var row = rows.next();
@@ -46,16 +46,16 @@ record LogInventory(
       }
     }
     Stream.of(lastSeen, lastOfUnrecordedTerm)
-        .forEach(position -> expectedRanges.add(Loss.upTo(position.index(), position)));
-    reported.stream().filter(Loss::isInLog).forEach(expectedRanges::add);
+        .forEach(position -> expectedRanges.add(LostRows.upTo(position.index(), position)));
+    reported.stream().filter(LostRows::isInLog).forEach(expectedRanges::add);
     long end = Math.max(present.length() - 1L, terms.newestTermStart() - 1);
     long highestTerm = terms.newestTerm();
-    var replaced = new LinkedHashSet<Loss>();
+    var replaced = new LinkedHashSet<LostRows>();
     for (var expected : expectedRanges) {
       highestTerm = Math.max(highestTerm, expected.term());
       if (expected.term() != 0 && terms.termAt(expected.to()) > expected.term()) {
         replaced.add(
-            Loss.upTo(
+            LostRows.upTo(
                 terms.lastIndexOf(expected.term()) + 1,
                 new LogRowPosition(expected.to(), expected.term())));
       } else {
@@ -79,8 +79,8 @@ record LogInventory(
    * Whether the per-entity table must have this event. An event whose payload was removed
    * ("emptied") is only needed if a manager that saw it with its payload has reported it lost.
    */
-  private static boolean needsEntityRow(LogRow row, Tables tables, List<Loss> reported) {
-    return !row.isTermOpened()
+  private static boolean needsEntityRow(LogRow row, Tables tables, List<LostRows> reported) {
+    return !row.isFirstOfTerm()
         && (!row.isEmptied() || reported.stream().anyMatch(loss -> loss.includes(row)))
         && tables.entities().deletedTo(row.persistenceId()) < row.sequenceNr();
   }
@@ -90,11 +90,11 @@ record LogInventory(
   }
 
   /** The ranges of the log that have no valid rows. */
-  List<Loss> gaps() {
-    var gaps = new ArrayList<Loss>();
+  List<LostRows> gaps() {
+    var gaps = new ArrayList<LostRows>();
     for (long from = present.nextClearBit(1); from <= end; ) {
       int next = present.nextSetBit(bit(from));
-      gaps.add(Loss.ofLog(from, next < 0 ? end : next - 1L));
+      gaps.add(LostRows.ofLog(from, next < 0 ? end : next - 1L));
       from = next < 0 ? end + 1 : present.nextClearBit(next);
     }
     return gaps;

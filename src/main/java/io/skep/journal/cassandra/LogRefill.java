@@ -72,7 +72,7 @@ final class LogRefill {
     for (var source : sources) {
       source.forEach(
           row -> {
-            if (row.isTermOpened()
+            if (row.isFirstOfTerm()
                 && !known.has(row.term())
                 && row.index() <= known.lastIndexOf(row.term())) {
               lost.putIfAbsent(row.term(), row);
@@ -82,7 +82,7 @@ final class LogRefill {
     if (lost.isEmpty()) {
       return;
     }
-    var openTerm = tables.terms().readOpenTermSerial();
+    var openTerm = tables.terms().readCurrentTerm();
     long term = Math.max(openTerm.term(), lost.lastKey());
     requireApplied(
         term == openTerm.term()
@@ -134,7 +134,7 @@ final class LogRefill {
                 && LogInventory.markIfValid(restored, row, inventory.terms())) {
               boolean removed =
                   emptied.get(LogInventory.bit(row.index())) || (hasDeletions && isDeleted(row));
-              buffer.add(removed && !row.isEmptied() ? PayloadSealer.emptied(cipher, row) : row);
+              buffer.add(removed && !row.isEmptied() ? PayloadEncryptor.emptied(cipher, row) : row);
             }
           });
     }
@@ -144,7 +144,7 @@ final class LogRefill {
 
   /** Whether history retention has deleted the event since the copy was made. */
   private boolean isDeleted(LogRow row) {
-    return !row.isTermOpened()
+    return !row.isFirstOfTerm()
         && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
   }
 
@@ -190,7 +190,7 @@ final class LogRefill {
           .entityWriter()
           .write(
               rows.stream()
-                  .filter(row -> !row.isTermOpened() && !(toLog && row.isEmptied()))
+                  .filter(row -> !row.isFirstOfTerm() && !(toLog && row.isEmptied()))
                   .toList());
       if (toLog) {
         tables.log().write(rows.stream().sorted(Comparator.comparingLong(LogRow::index)).toList());

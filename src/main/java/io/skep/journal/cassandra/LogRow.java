@@ -8,7 +8,7 @@ import java.util.UUID;
 /**
  * A row of {@code skep_log}, the Cassandra table that holds all events in order.
  *
- * @param atomicLeft how many more events of the same atomic write follow
+ * @param remainingInWrite how many more events of the same atomic write follow
  * @param writtenAt milliseconds since 1970 by the writer's clock
  * @param writer identifies the instance of the persistent actor that wrote it
  * @param adapterManifest the manifest from a Pekko event adapter, usually empty
@@ -16,7 +16,7 @@ import java.util.UUID;
 record LogRow(
     long index,
     long term,
-    int atomicLeft,
+    int remainingInWrite,
     long writtenAt,
     String persistenceId,
     long sequenceNr,
@@ -59,7 +59,7 @@ record LogRow(
     return new LogRow(
         index,
         term,
-        atomicLeft,
+        remainingInWrite,
         writtenAt,
         persistenceId,
         sequenceNr,
@@ -74,11 +74,11 @@ record LogRow(
 
   /** Whether history retention has replaced the payload with its digest. */
   boolean isEmptied() {
-    return !isTermOpened() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
+    return !isFirstOfTerm() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
   }
 
   /** Whether this is a leader's first event, which the journal writes itself, unencrypted. */
-  boolean isTermOpened() {
+  boolean isFirstOfTerm() {
     return payload.serializerId() == TermOpened.SERIALIZER_ID;
   }
 

@@ -79,7 +79,7 @@ final class LogTable {
 
   /** Writes rows, atomically within each partition. Writing the same rows again has no effect. */
   void write(List<LogRow> rows) {
-    largeRows.writeHints(rows);
+    largeRows.writeSizeHints(rows);
     var statements = new ArrayList<BatchableStatement<?>>();
     long bucket = -1;
     for (var row : rows) {
@@ -94,7 +94,7 @@ final class LogTable {
 
   /** Writes rows concurrently and one by one, so they may be of any total size. */
   void writeEach(List<LogRow> rows) {
-    largeRows.writeHints(rows);
+    largeRows.writeSizeHints(rows);
     Replies.awaitAll(
         rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
@@ -113,7 +113,9 @@ final class LogTable {
         to,
         first ->
             largeRows.read(
-                select.bind(first / BUCKET_SIZE, first, to), LargeRows.Series.ofLog(first), first),
+                select.bind(first / BUCKET_SIZE, first, to),
+                LargeRows.RowSequence.ofLog(first),
+                first),
         LogTable::row);
   }
 
@@ -133,7 +135,11 @@ final class LogTable {
     }
     long to = rows.isEmpty() ? after : rows.getLast().index();
     int remaining =
-        rows.stream().filter(row -> row.index() == to).mapToInt(LogRow::atomicLeft).max().orElse(0);
+        rows.stream()
+            .filter(row -> row.index() == to)
+            .mapToInt(LogRow::remainingInWrite)
+            .max()
+            .orElse(0);
     if (remaining > 0 && (to == after + count || bytes > PAGE_BYTES)) {
       rows.addAll(readRange(to + 1, to + remaining));
     }
@@ -220,7 +226,7 @@ final class LogTable {
         row.index() / BUCKET_SIZE,
         row.index(),
         row.term(),
-        row.atomicLeft(),
+        row.remainingInWrite(),
         Instant.ofEpochMilli(row.writtenAt()),
         row.persistenceId(),
         row.sequenceNr(),

@@ -23,7 +23,7 @@ final class LogTakeover {
   private final Tables tables;
   private final CommitTracker commits;
   private final LogGuard guard;
-  private final PayloadSealer sealer;
+  private final PayloadEncryptor sealer;
   private final UUID processId; // lets this process recognize its own terms
   private final String node; // this manager's name in the TermOpened event
   private final Keyspace keyspace;
@@ -34,7 +34,7 @@ final class LogTakeover {
       Tables tables,
       CommitTracker commits,
       LogGuard guard,
-      PayloadSealer sealer,
+      PayloadEncryptor sealer,
       UUID processId,
       String node,
       Keyspace keyspace) {
@@ -90,7 +90,7 @@ final class LogTakeover {
 
   private void recordTermStart(TermStart termStart) {
     if (!tables.terms().recordStart(termStart.term(), termStart.index(), node, termStart.time())) {
-      throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
+      throw new WriteFencedException(tables.terms().readCurrentTerm().term());
     }
     commits.beginTerm(termStart.term());
   }
@@ -105,7 +105,7 @@ final class LogTakeover {
                 now.toEpochMilli()));
     tables.log().write(opened);
     requireStillLeader(term);
-    return commits.advance(opened);
+    return commits.markCommitted(opened);
   }
 
   /** Throws {@link WriteFencedException} if another manager has taken over since. */
@@ -117,7 +117,7 @@ final class LogTakeover {
   }
 
   private long fence(Election elected) {
-    var before = tables.terms().readOpenTermSerial();
+    var before = tables.terms().readCurrentTerm();
     requireOwnSwarm(before);
     if (claimedTerm == 0 || !before.isHeldBy(claimedTerm, processId)) {
       if (elected.isBefore(before.election())) {
@@ -126,8 +126,8 @@ final class LogTakeover {
       long newTerm = Math.max(elected.term(), before.term() + 1);
       claimedTerm = newTerm;
       if (!tables.terms().claim(before, newTerm, processId, elected, sealer.keyCheck().create())
-          && !tables.terms().readOpenTermSerial().isHeldBy(newTerm, processId)) {
-        throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
+          && !tables.terms().readCurrentTerm().isHeldBy(newTerm, processId)) {
+        throw new WriteFencedException(tables.terms().readCurrentTerm().term());
       }
     }
     // The term is now stored on a quorum, so every later quorum read sees it.

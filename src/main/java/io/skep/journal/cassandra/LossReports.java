@@ -19,7 +19,7 @@ final class LossReports {
   private final PreparedStatement select;
   private final PreparedStatement delete;
 
-  record Report(Loss loss, String reporter) {}
+  record Report(LostRows loss, String reporter) {}
 
   LossReports(CqlSession session, String keyspace) {
     var table = keyspace + ".skep_log";
@@ -57,7 +57,7 @@ final class LossReports {
 
   private static Report report(Row row) {
     return new Report(
-        new Loss(
+        new LostRows(
             Objects.requireNonNullElse(row.getString(0), ""),
             row.getLong(1),
             row.getLong(2),

@@ -60,7 +60,7 @@ final class RowFile {
     var out = EncryptedBlob.versionedOutput(bytes, FORMAT_VERSION);
     out.writeLong(row.index());
     out.writeLong(row.term());
-    out.writeInt(row.atomicLeft());
+    out.writeInt(row.remainingInWrite());
     out.writeLong(row.writtenAt());
     out.writeUTF(row.persistenceId());
     out.writeLong(row.sequenceNr());

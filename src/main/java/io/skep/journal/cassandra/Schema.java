@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Creates a keyspace and its tables, with the script that operators can also run by hand. */
 final class Schema {
-  static final String JOURNAL = "/io/skep/journal/cassandra/schema.cql";
+  static final String JOURNAL_SCRIPT = "/io/skep/journal/cassandra/schema.cql";
 
   private Schema() {}
 

@@ -24,9 +24,9 @@ final class SequenceGapCheck {
   }
 
   /** Returns the range that was not read, unless those events were deleted in the meantime. */
-  Optional<Loss> missing(EntityTable table) {
+  Optional<LostRows> missing(EntityTable table) {
     return nextExpected > to || table.deletedTo(entity) >= nextExpected
         ? Optional.empty()
-        : Optional.of(Loss.ofEntity(entity, nextExpected, to));
+        : Optional.of(LostRows.ofEntity(entity, nextExpected, to));
   }
 }

@@ -8,7 +8,7 @@ record Tables(
     TermTable terms,
     EntityTable entities,
     EntityRowWriter entityWriter,
-    LossReports reports) {
+    LossReports lossReports) {
 
   static Tables prepare(CqlSession session, String keyspace, long partitionSize) {
     var largeRows = new LargeRows(session, keyspace); // size hints for paging

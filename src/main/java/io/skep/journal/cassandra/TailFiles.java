@@ -56,7 +56,7 @@ record TailFiles(Path directory) {
     return new LogRowPosition(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
   }
 
-  void writeSeenFile(LogRowPosition seen) throws IOException {
+  void writeLastSeen(LogRowPosition seen) throws IOException {
     var text = seen.index() + " " + seen.term() + "\n";
     AtomicFile.replace(
         directory.resolve("seen"), text.getBytes(StandardCharsets.US_ASCII), AtomicFile.PUBLIC);

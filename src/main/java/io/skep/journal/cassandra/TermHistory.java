@@ -66,18 +66,18 @@ final class TermHistory {
   }
 
   /** Returns the first gap in the valid rows, given their ordered keys within inclusive bounds. */
-  Optional<Loss> firstGap(Iterator<LogRowPosition> positions, long from, long to) {
+  Optional<LostRows> firstGap(Iterator<LogRowPosition> positions, long from, long to) {
     long next = from;
     while (positions.hasNext()) {
       var position = positions.next();
       if (isValid(position.term(), position.index())) {
         if (position.index() > next) {
-          return Optional.of(Loss.ofLog(next, position.index() - 1));
+          return Optional.of(LostRows.ofLog(next, position.index() - 1));
         }
         next++;
       }
     }
-    return next > to ? Optional.empty() : Optional.of(Loss.ofLog(next, to));
+    return next > to ? Optional.empty() : Optional.of(LostRows.ofLog(next, to));
   }
 
   /** The start indexes of all terms with valid rows, in order. */
@@ -102,7 +102,7 @@ final class TermHistory {
       if (row.index() == next && isValid(row.term(), next)) {
         valid.add(row);
         next++;
-        if (row.atomicLeft() == 0) {
+        if (row.remainingInWrite() == 0) {
           completeCount = valid.size();
         }
       }

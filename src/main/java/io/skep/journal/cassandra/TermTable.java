@@ -79,7 +79,7 @@ final class TermTable {
   }
 
   /** Reads the current state with serial consistency, which completes a pending compare-and-set. */
-  OpenTerm readOpenTermSerial() {
+  OpenTerm readCurrentTerm() {
     return readOpenTerm(DefaultConsistencyLevel.SERIAL);
   }
 
@@ -139,10 +139,12 @@ final class TermTable {
     var bound = updateStart.bind(firstIndex, node, openedAt, PARTITION_KEY, term, openTerm);
     var row = session.execute(bound.setIdempotent(false)).one();
     return wasApplied(row)
-        || (row != null && has(row, "open_term", openTerm) && has(row, "first_index", firstIndex));
+        || (row != null
+            && hasValue(row, "open_term", openTerm)
+            && hasValue(row, "first_index", firstIndex));
   }
 
-  private static boolean has(Row response, String column, long value) {
+  private static boolean hasValue(Row response, String column, long value) {
     return response.getColumnDefinitions().contains(column)
         && !response.isNull(column)
         && response.getLong(column) == value;

@@ -2,7 +2,7 @@ package io.skep.journal.cassandra;
 
 import com.typesafe.config.Config;
 import io.skep.external.files.TextFile;
-import io.skep.external.http.HostTrust;
+import io.skep.external.http.HostTrustManager;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,7 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
           client.isPresent() ? keyManagers(client.get()).getKeyManagers() : null,
           trust.isPresent()
               ? trustManagers(trust.get()).getTrustManagers()
-              : new TrustManager[] {HostTrust.shared()},
+              : new TrustManager[] {HostTrustManager.shared()},
           null);
       return context;
     } catch (GeneralSecurityException e) {

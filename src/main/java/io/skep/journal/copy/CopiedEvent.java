@@ -28,7 +28,7 @@ public record CopiedEvent(
     String manifest,
     byte[] sealed) {
 
-  public static CopiedEvent sealed(
+  public static CopiedEvent encrypted(
       long index,
       long term,
       long writtenAt,
@@ -70,7 +70,7 @@ public record CopiedEvent(
     return opensTerm() ? sealed : cipher.open(sealed, associatedData(persistenceId, sequenceNr));
   }
 
-  public CopiedEvent resealed(PayloadCipher oldCipher, PayloadCipher newCipher) {
+  public CopiedEvent reencrypted(PayloadCipher oldCipher, PayloadCipher newCipher) {
     return opensTerm() || isEmptied()
         ? this
         : new CopiedEvent(

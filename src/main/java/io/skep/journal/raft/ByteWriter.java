@@ -12,7 +12,7 @@ final class ByteWriter {
     this.bytes = new byte[Math.max(16, capacity)];
   }
 
-  ByteWriter put(int value) {
+  ByteWriter putByte(int value) {
     ensureCapacity(1);
     bytes[size++] = (byte) value;
     return this;

@@ -56,14 +56,14 @@ final class CheckpointSnapshot implements SnapshotInfo {
       return entries
           .filter(CheckpointSnapshot::isCheckpointFile)
           .sorted()
-          .map(CheckpointSnapshot::digest)
+          .map(CheckpointSnapshot::withDigest)
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list the checkpoint " + directory, e);
     }
   }
 
-  private static FileInfo digest(Path file) {
+  private static FileInfo withDigest(Path file) {
     try {
       return new FileInfo(file, MD5FileUtil.computeMd5ForFile(file.toFile()));
     } catch (IOException e) {

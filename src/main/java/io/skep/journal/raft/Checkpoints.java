@@ -52,7 +52,7 @@ final class Checkpoints implements StateMachineStorage {
   private final AtomicLong totalLoggedBytes = new AtomicLong();
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicLong garbageBytes = new AtomicLong();
-  private volatile long compactedAt;
+  private volatile long compactedAtNanos;
   private volatile @Nullable Path directory;
   private volatile @Nullable CheckpointSnapshot newest;
 
@@ -78,7 +78,7 @@ final class Checkpoints implements StateMachineStorage {
     boolean due = bytesSinceCheckpoint.addAndGet(bytes) >= intervalBytes || isReleaseDue();
     if (due && running.compareAndSet(false, true)) {
       bytesSinceCheckpoint.set(0);
-      compactedAt = 0;
+      compactedAtNanos = 0;
       background.execute(this::createAndNotify);
     }
   }
@@ -89,7 +89,7 @@ final class Checkpoints implements StateMachineStorage {
 
   /** Whether it is time to drop the checkpoint that holds the files from before a compaction. */
   private boolean isReleaseDue() {
-    long compactionNanos = compactedAt;
+    long compactionNanos = compactedAtNanos;
     return compactionNanos != 0 && System.nanoTime() - compactionNanos > RELEASE_DELAY_NANOS;
   }
 
@@ -113,7 +113,7 @@ final class Checkpoints implements StateMachineStorage {
     try {
       store.compact();
       garbageBytes.addAndGet(-before);
-      compactedAt = Math.max(1, System.nanoTime());
+      compactedAtNanos = Math.max(1, System.nanoTime());
     } catch (StoreFailedException | JournalUnavailableException e) {
       LOG.warn("could not compact the store; it stays larger than it need be", e);
     } finally {

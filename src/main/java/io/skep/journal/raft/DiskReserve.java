@@ -68,7 +68,8 @@ final class DiskReserve {
   }
 
   private long freeBytesNeededToGrow() {
-    return minFreeBytes + (fileCount < INITIAL_FILES ? 2 * DiskSpace.RESUME_BYTES : minFreeBytes);
+    return minFreeBytes
+        + (fileCount < INITIAL_FILES ? 2 * DiskSpace.RESUME_MARGIN_BYTES : minFreeBytes);
   }
 
   /**

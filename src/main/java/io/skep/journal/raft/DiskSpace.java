@@ -15,7 +15,7 @@ final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
 
   /** The extra free space needed before writes resume: one segment of the Raft log. */
-  static final long RESUME_BYTES = 4L << 20;
+  static final long RESUME_MARGIN_BYTES = 4L << 20;
 
   private static final int PROBE_BLOCK_BYTES = 64 << 10;
   private static final String ENOSPC_MESSAGE = "No space left on device";
@@ -40,7 +40,7 @@ final class DiskSpace {
 
   /** Needs more than {@link #isEnough}, so that writes do not stop again immediately. */
   boolean isEnoughToResume() {
-    return hasFree(minFreeBytes + RESUME_BYTES);
+    return hasFree(minFreeBytes + RESUME_MARGIN_BYTES);
   }
 
   /** Whether a failure was caused by a full disk, according to its message or the free space. */

@@ -33,7 +33,7 @@ record EntityHead(
   byte[] toBytes() {
     var out =
         new ByteWriter(16).varLong(highestSequenceNr).varLong(deletedTo).varLong(newestSnapshot);
-    return (hasArchivedEvents ? out.put(1) : out).toBytes();
+    return (hasArchivedEvents ? out.putByte(1) : out).toBytes();
   }
 
   static EntityHead of(byte[] bytes) {

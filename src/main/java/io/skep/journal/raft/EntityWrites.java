@@ -66,8 +66,8 @@ final class EntityWrites {
   private Operation.WriteEvents firstWrite(String persistenceId, List<?> events) {
     List<EventBody> bodies = new ArrayList<>(events.size());
     for (Object event : events) {
-      PayloadBody sealed = journal.sealEvent(event, persistenceId, bodies.size() + 1L);
-      bodies.add(new EventBody(System.currentTimeMillis(), "", sealed));
+      PayloadBody encrypted = journal.encryptEvent(event, persistenceId, bodies.size() + 1L);
+      bodies.add(new EventBody(System.currentTimeMillis(), "", encrypted));
     }
     return new Operation.WriteEvents(
         persistenceId, 1, writerPrefix + "-" + writerCounter.incrementAndGet(), bodies);

@@ -19,7 +19,7 @@ record EventBody(long writtenAt, String adapterManifest, PayloadBody payload) {
   }
 
   byte[] toBytes() {
-    var out = new ByteWriter(payload.sealed().length + payload.manifest().length() + 32);
+    var out = new ByteWriter(payload.encrypted().length + payload.manifest().length() + 32);
     writeTo(out);
     return out.toBytes();
   }

@@ -27,7 +27,7 @@ final class EventReader {
     var event = toStoredEvent(indexed.index(), row, payload);
     return payload.serializerId() == TermOpened.SERIALIZER_ID
         ? event
-        : EmptiedPayload.digestIn(payload.sealed()).map(event::emptied).orElse(event);
+        : EmptiedPayload.digestIn(payload.encrypted()).map(event::emptied).orElse(event);
   }
 
   private StoredEvent toStoredEvent(long index, EventRow row, PayloadBody payload) {
@@ -46,7 +46,7 @@ final class EventReader {
   Object payload(EventRow row) {
     var payload = row.body().payload();
     if (payload.serializerId() == TermOpened.SERIALIZER_ID) {
-      return TermOpened.read(payload.sealed());
+      return TermOpened.read(payload.encrypted());
     }
     return codec.decode(
         new PayloadCodec.Encoded(payload.serializerId(), payload.manifest(), plaintext(row)));
@@ -58,7 +58,7 @@ final class EventReader {
         new PayloadCodec.Encoded(
             row.payload().serializerId(),
             row.payload().manifest(),
-            cipher.open(row.payload().sealed(), associatedData)));
+            cipher.open(row.payload().encrypted(), associatedData)));
   }
 
   private Object decode(StoredEvent event) {
@@ -72,8 +72,8 @@ final class EventReader {
   private byte[] plaintext(EventRow row) {
     var payload = row.body().payload();
     return payload.serializerId() == TermOpened.SERIALIZER_ID
-        ? payload.sealed()
+        ? payload.encrypted()
         : cipher.open(
-            payload.sealed(), EventRow.associatedData(row.persistenceId(), row.sequenceNr()));
+            payload.encrypted(), EventRow.associatedData(row.persistenceId(), row.sequenceNr()));
   }
 }

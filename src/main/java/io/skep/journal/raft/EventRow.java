@@ -39,8 +39,8 @@ record EventRow(long term, String persistenceId, long sequenceNr, String writer,
   }
 
   byte[] toBytes() {
-    var out = new ByteWriter(body.payload().sealed().length + 128);
-    out.put(FORMAT).varLong(term).string(persistenceId).varLong(sequenceNr).string(writer);
+    var out = new ByteWriter(body.payload().encrypted().length + 128);
+    out.putByte(FORMAT).varLong(term).string(persistenceId).varLong(sequenceNr).string(writer);
     body.writeTo(out);
     return out.toBytes();
   }

@@ -117,7 +117,7 @@ final class EventStore implements AutoCloseable {
 
   /** The log index of an entity's event, or 0 if no event has this sequence number. */
   long indexOf(String persistenceId, long sequenceNr) {
-    var bytes = get(StoreFiles::replay, StoreKeys.sequenceKey(persistenceId, sequenceNr));
+    var bytes = get(StoreFiles::sequenceIndex, StoreKeys.sequenceKey(persistenceId, sequenceNr));
     return bytes == null ? 0 : new ByteReader(bytes).varLong();
   }
 
@@ -222,7 +222,7 @@ final class EventStore implements AutoCloseable {
 
   /** The size of the files in bytes, without those that only a checkpoint needs. */
   long bytes() {
-    return withOpenFiles(() -> files.bytes());
+    return withOpenFiles(() -> files.liveSstBytes());
   }
 
   long unflushedBytes() {
@@ -238,11 +238,11 @@ final class EventStore implements AutoCloseable {
     for (long first = 0; first <= state.lastEventIndex(); ) {
       long from = first;
       // start(): the last event that has moved to an archive
-      long until = Math.max(first, state.start().index()) + COMPACTION_BATCH_SIZE;
+      long until = Math.max(first, state.archiveBoundary().index()) + COMPACTION_BATCH_SIZE;
       withOpenFiles(() -> compactRange(files.events(), from, until));
       first = until;
     }
-    for (var family : List.of(files.replay(), files.entities(), files.snapshots())) {
+    for (var family : List.of(files.sequenceIndex(), files.entities(), files.snapshots())) {
       withOpenFiles(() -> compactRange(family, -1, -1));
     }
   }

@@ -129,7 +129,7 @@ final class GroupCommit {
   }
 
   /** Holds all writes until the next {@link #open}. */
-  synchronized void hold() {
+  synchronized void holdWrites() {
     submitEntry = null;
   }
 
@@ -151,7 +151,7 @@ final class GroupCommit {
     }
     for (var write : abandoned) {
       committedResult
-          .apply(write.bytes())
+          .apply(write.encodedOperation())
           .ifPresentOrElse(
               write.done()::complete,
               () -> write.done().completeExceptionally(new WriteFencedException(term)));
@@ -250,7 +250,7 @@ final class GroupCommit {
   }
 
   private void submit(Batch batch) {
-    var operations = batch.writes().stream().map(PendingWrite::bytes).toList();
+    var operations = batch.writes().stream().map(PendingWrite::encodedOperation).toList();
     var _ =
         batch
             .submitEntry()

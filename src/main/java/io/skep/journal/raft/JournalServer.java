@@ -45,7 +45,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   private final RaftJournalConfig config;
   private final EventStore store;
-  private final Applier applier;
+  private final EntryApplier applier;
   private final StoreEventLog log;
   private final JournalThreads threads = new JournalThreads();
   private final DiskSpace disk;
@@ -66,7 +66,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   JournalServer(
       RaftJournalConfig config,
       EventStore store,
-      Applier applier,
+      EntryApplier applier,
       StoreEventLog log,
       DiskSpace disk,
       DiskReserve reserve) {
@@ -130,9 +130,9 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
 
   /**
    * Frees part of the disk reserve (preallocated files) if the disk is full, so that a request that
-   * may free space can be written. See {@link io.skep.journal.SwarmJournal#releaseReserve}.
+   * may free space can be written. See {@link io.skep.journal.SwarmJournal#releaseDiskReserve}.
    */
-  CompletionStage<Void> makeRoom() {
+  CompletionStage<Void> releaseDiskReserve() {
     if (!config.hasDiskReserve() || (unavailable == null && disk.isEnough())) {
       return CompletableFuture.completedStage(null);
     }
@@ -155,7 +155,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   private void awaitSpace(CompletableFuture<Void> done) {
     boolean isFollower =
         managers.leader().filter(leader -> !leader.equals(config.node())).isPresent();
-    if (!isFull() || isFollower || (isStopped() && !lowSpace.hasStartsLeft())) {
+    if (!isFull() || isFollower || (isStopped() && !lowSpace.hasRestartsLeft())) {
       done.complete(null);
     } else if (!done.isDone()) {
       threads.scheduleOnMain(SPACE_POLL_MILLIS, () -> awaitSpace(done));
@@ -227,7 +227,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   @Override
-  public void onDeposed() {
+  public void onLeadershipLost() {
     leaderTerm.onDeposed();
   }
 
@@ -245,7 +245,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     if (!removed) {
       removed = true;
       refuseWrites(Reason.REMOVED, config.node() + " is no longer a manager of its group");
-      leaderTerm.markBehind();
+      leaderTerm.markNotCaughtUp();
       managers.onRemoved();
     }
   }
@@ -268,7 +268,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   }
 
   private void stopMember(boolean isStoreFailure) {
-    leaderTerm.markBehind();
+    leaderTerm.markNotCaughtUp();
     threads.runOnMain(
         () -> {
           broken = true;
@@ -397,7 +397,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     } else if (running != null && !running.isAlive()) {
       onFailed(new IOException("the Raft member has stopped"));
     } else {
-      leaderTerm.openIfOverdue();
+      leaderTerm.openTermIfOverdue();
     }
   }
 
@@ -413,7 +413,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     long neededBytes = storeFailed ? FLUSH_BYTES : START_BYTES;
     boolean hasSpace =
         disk.isEnoughToResume() && disk.probeWritableBytes(neededBytes) == neededBytes;
-    if (!hasSpace && !(config.hasDiskReserve() && lowSpace.tryUseStart())) {
+    if (!hasSpace && !(config.hasDiskReserve() && lowSpace.tryConsumeRestart())) {
       return;
     }
     if (running != null) {

@@ -27,21 +27,21 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Ratis state machine of the journal. Passes entries to the {@link Applier} in log order and
- * notifies the {@link Listener} about the state of this member.
+ * The Ratis state machine of the journal. Passes entries to the {@link EntryApplier} in log order
+ * and notifies the {@link Listener} about the state of this member.
  *
  * <p>A new instance is created for each start of the Raft server. If an entry cannot be applied,
  * the server stops, because continuing would leave a gap. After a restart the store may be ahead of
  * the last checkpoint (Raft snapshot); entries that the store already has are skipped.
  */
 final class JournalStateMachine extends BaseStateMachine {
-  private final Applier applier;
+  private final EntryApplier applier;
   private final Checkpoints checkpoints;
   private final Listener listener;
   private volatile boolean hasDiverged;
   private volatile TermOpened lastOpenedTerm = new TermOpened(0, ""); // a leader's first event
 
-  JournalStateMachine(Applier applier, Checkpoints checkpoints, Listener listener) {
+  JournalStateMachine(EntryApplier applier, Checkpoints checkpoints, Listener listener) {
     this.applier = applier;
     this.checkpoints = checkpoints;
     this.listener = listener;
@@ -55,7 +55,7 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member was elected and has applied all earlier entries. */
     void onElected();
 
-    void onDeposed();
+    void onLeadershipLost();
 
     /** A checkpoint from the leader was installed. Its events bypassed {@link #onApplied}. */
     void onCheckpointInstalled();
@@ -128,7 +128,7 @@ final class JournalStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
     var data = log.getStateMachineLogEntry().getLogData();
-    Applier.ApplyResult applied;
+    EntryApplier.ApplyResult applied;
     try {
       applied = applier.apply(log.getTerm(), log.getIndex(), LogEntry.decode(data.toByteArray()));
     } catch (RuntimeException e) {
@@ -202,13 +202,13 @@ final class JournalStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
-    listener.onDeposed();
+    listener.onLeadershipLost();
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     if (!member.getPeerId().equals(leader)) {
-      listener.onDeposed();
+      listener.onLeadershipLost();
     }
     listener.onGroupChanged();
   }

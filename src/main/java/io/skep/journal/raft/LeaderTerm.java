@@ -30,7 +30,7 @@ final class LeaderTerm implements AutoCloseable {
   private final String node;
   private final UUID processId; // identifies this process in log entries
   private final GroupCommit groupCommit; // batches this node's writes
-  private final Applier applier; // applies committed entries to the store
+  private final EntryApplier applier; // applies committed entries to the store
   private final JournalThreads threads;
   private final Supplier<@Nullable ManagerGroup> currentMember; // null while stopped
   private final BooleanSupplier mayWrite; // whether there is enough disk space
@@ -43,7 +43,7 @@ final class LeaderTerm implements AutoCloseable {
       String node,
       UUID processId,
       GroupCommit groupCommit,
-      Applier applier,
+      EntryApplier applier,
       JournalThreads threads,
       Supplier<@Nullable ManagerGroup> currentMember,
       BooleanSupplier mayWrite) {
@@ -76,7 +76,7 @@ final class LeaderTerm implements AutoCloseable {
    * Opens a term if this member has been the leader for a while without one, which happens if a
    * late callback ended the wrong term. Called periodically on the main thread.
    */
-  void openIfOverdue() {
+  void openTermIfOverdue() {
     var group = currentMember.get();
     if (group != null
         && !leadership.isReady()
@@ -89,14 +89,14 @@ final class LeaderTerm implements AutoCloseable {
 
   /** Called when another member may be the leader. */
   void onDeposed() {
-    groupCommit.hold();
-    markBehind();
+    groupCommit.holdWrites();
+    markNotCaughtUp();
     // Check again later, so that a term which is just being opened does not stay active.
     threads.runOnMain(this::endUnlessLeading);
   }
 
   /** Stops acting as leader, because the store may lack committed entries or must be reloaded. */
-  void markBehind() {
+  void markNotCaughtUp() {
     if (caughtUp.isDone()) {
       caughtUp = new CompletableFuture<>();
     }
@@ -168,8 +168,8 @@ final class LeaderTerm implements AutoCloseable {
     var group = currentMember.get();
     if (leadership.isReady()
         && (group == null || !group.isLeaderReady() || !isTermOf(group, leadership.term()))) {
-      groupCommit.hold();
-      markBehind();
+      groupCommit.holdWrites();
+      markNotCaughtUp();
     }
   }
 

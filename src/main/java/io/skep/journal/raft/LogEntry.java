@@ -21,7 +21,7 @@ record LogEntry(long term, UUID processId, List<Operation> operations) {
   private static final int SAVE_SNAPSHOT = 3;
   private static final int DELETE_SNAPSHOTS = 4;
   private static final int OPEN_TERM = 5; // starts a leader's term
-  private static final int SKIP_NUMBERS = 6; // of events that were rejected
+  private static final int SKIP_SEQUENCE_NRS = 6; // of events that were rejected
   private static final int EMPTY_EVENTS = 7; // replaces payloads with their digests
   private static final int REMOVE_EVENTS = 8; // drops events from the start of the log
   static final int MAX_HEADER_BYTES = 40;
@@ -29,7 +29,7 @@ record LogEntry(long term, UUID processId, List<Operation> operations) {
   static byte[] encode(long term, UUID processId, List<byte[]> operations) {
     int size = operations.stream().mapToInt(operation -> operation.length).sum();
     var out = new ByteWriter(size + MAX_HEADER_BYTES);
-    out.put(VERSION)
+    out.putByte(VERSION)
         .varLong(term)
         .fixedLong(processId.getMostSignificantBits())
         .fixedLong(processId.getLeastSignificantBits())
@@ -67,52 +67,52 @@ record LogEntry(long term, UUID processId, List<Operation> operations) {
     var out = new ByteWriter(512);
     switch (operation) {
       case Operation.WriteEvents write -> {
-        out.put(WRITE_EVENTS)
+        out.putByte(WRITE_EVENTS)
             .string(write.persistenceId())
             .varLong(write.firstSequenceNr())
             .string(write.writer())
             .varLong(write.events().size());
         write.events().forEach(event -> out.lengthPrefixed(event.toBytes()));
       }
-      case Operation.SkipNumbers skip ->
-          out.put(SKIP_NUMBERS)
+      case Operation.SkipSequenceNrs skip ->
+          out.putByte(SKIP_SEQUENCE_NRS)
               .string(skip.persistenceId())
               .varLong(skip.firstSequenceNr())
               .varLong(skip.lastSequenceNr());
       case Operation.DeleteEvents delete ->
-          out.put(DELETE_EVENTS).string(delete.persistenceId()).varLong(delete.toSequenceNr());
+          out.putByte(DELETE_EVENTS).string(delete.persistenceId()).varLong(delete.toSequenceNr());
       case Operation.EmptyEvents empty -> {
-        out.put(EMPTY_EVENTS)
+        out.putByte(EMPTY_EVENTS)
             .string(empty.persistenceId())
             .varLong(empty.toSequenceNr())
             .varLong(empty.events().size());
         empty.events().forEach(event -> out.varLong(event.index()).raw(event.sha256()));
       }
       case Operation.RemoveEvents remove -> {
-        out.put(REMOVE_EVENTS)
+        out.putByte(REMOVE_EVENTS)
             .varLong(remove.start().index())
             .varLong(remove.start().writtenAt())
             .varLong(remove.indexes().size());
         remove.indexes().forEach(out::varLong);
       }
       case Operation.SaveSnapshot save -> {
-        var payload = new ByteWriter(save.payload().sealed().length + 64);
+        var payload = new ByteWriter(save.payload().encrypted().length + 64);
         save.payload().writeTo(payload);
-        out.put(SAVE_SNAPSHOT)
+        out.putByte(SAVE_SNAPSHOT)
             .string(save.persistenceId())
             .varLong(save.sequenceNr())
             .varLong(save.writtenAt())
             .lengthPrefixed(payload.toBytes());
       }
       case Operation.DeleteSnapshots delete ->
-          out.put(DELETE_SNAPSHOTS)
+          out.putByte(DELETE_SNAPSHOTS)
               .string(delete.persistenceId())
               .varLong(delete.minSequenceNr())
               .varLong(delete.maxSequenceNr())
               .varLong(delete.minWrittenAt())
               .varLong(delete.maxWrittenAt());
       case Operation.OpenTerm open ->
-          out.put(OPEN_TERM).varLong(open.term()).string(open.node()).varLong(open.writtenAt());
+          out.putByte(OPEN_TERM).varLong(open.term()).string(open.node()).varLong(open.writtenAt());
     }
     return out.toBytes();
   }
@@ -138,7 +138,8 @@ record LogEntry(long term, UUID processId, List<Operation> operations) {
       case OPEN_TERM -> new Operation.OpenTerm(in.varLong(), in.string(), in.varLong());
       case EMPTY_EVENTS -> readEmpty(in);
       case REMOVE_EVENTS -> readRemove(in);
-      case SKIP_NUMBERS -> new Operation.SkipNumbers(in.string(), in.varLong(), in.varLong());
+      case SKIP_SEQUENCE_NRS ->
+          new Operation.SkipSequenceNrs(in.string(), in.varLong(), in.varLong());
       default ->
           throw new IllegalArgumentException(
               "operation of kind " + kind + " at offset " + in.offset() + " (expected: 1 to 8)");

@@ -55,7 +55,7 @@ final class LowSpacePolicy {
   }
 
   /** Uses up one attempt to start the Raft member from the reserve; false if none is left. */
-  boolean tryUseStart() {
+  boolean tryConsumeRestart() {
     if (startsLeft == 0) {
       return false;
     }
@@ -63,7 +63,7 @@ final class LowSpacePolicy {
     return true;
   }
 
-  boolean hasStartsLeft() {
+  boolean hasRestartsLeft() {
     return startsLeft > 0;
   }
 

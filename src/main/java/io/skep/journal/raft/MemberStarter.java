@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 record MemberStarter(
     RaftJournalConfig config,
-    Applier applier,
+    EntryApplier applier,
     Checkpoints checkpoints,
     JournalStateMachine.Listener listener,
     BooleanSupplier mayLead) {

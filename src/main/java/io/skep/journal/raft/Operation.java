@@ -25,7 +25,7 @@ sealed interface Operation {
    * Skips the sequence numbers of events that were rejected before they reached the log. Without
    * this, the next write of the entity would be refused because of the gap.
    */
-  record SkipNumbers(String persistenceId, long firstSequenceNr, long lastSequenceNr)
+  record SkipSequenceNrs(String persistenceId, long firstSequenceNr, long lastSequenceNr)
       implements Operation {}
 
   /** Hides an entity's events up to a sequence number from recovery. They stay in the log. */
@@ -48,7 +48,7 @@ sealed interface Operation {
   record RemoveEvents(LogStart start, List<Long> indexes) implements Operation {
     @Override
     public String persistenceId() {
-      return LogStart.PERSISTENCE_ID;
+      return LogStart.PLACEHOLDER_ID;
     }
   }
 

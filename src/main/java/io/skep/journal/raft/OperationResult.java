@@ -32,14 +32,14 @@ sealed interface OperationResult {
         });
   }
 
-  static byte[] encode(List<OperationResult> outcomes) {
-    var out = new ByteWriter(outcomes.size() * 6 + 8);
-    out.varLong(outcomes.size());
-    for (var operationResult : outcomes) {
-      switch (operationResult) {
-        case Done done -> out.put(0).varLong(done.index());
-        case Fenced fenced -> out.put(1).varLong(fenced.currentTerm());
-        case OutOfSequence other -> out.put(2).varLong(other.highestSequenceNr());
+  static byte[] encode(List<OperationResult> results) {
+    var out = new ByteWriter(results.size() * 6 + 8);
+    out.varLong(results.size());
+    for (var result : results) {
+      switch (result) {
+        case Done done -> out.putByte(0).varLong(done.index());
+        case Fenced fenced -> out.putByte(1).varLong(fenced.currentTerm());
+        case OutOfSequence other -> out.putByte(2).varLong(other.highestSequenceNr());
       }
     }
     return out.toBytes();
@@ -48,11 +48,11 @@ sealed interface OperationResult {
   static List<OperationResult> decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     int count = in.varInt();
-    var outcomes = new ArrayList<OperationResult>(Math.min(count, bytes.length));
+    var results = new ArrayList<OperationResult>(Math.min(count, bytes.length));
     for (int i = 0; i < count; i++) {
       int kind = in.readByte();
       long value = in.varLong();
-      outcomes.add(
+      results.add(
           switch (kind) {
             case 0 -> new Done(value);
             case 1 -> new Fenced(value);
@@ -61,6 +61,6 @@ sealed interface OperationResult {
                 throw new IllegalArgumentException("outcome " + kind + " (expected: 0 to 2)");
           });
     }
-    return outcomes;
+    return results;
   }
 }

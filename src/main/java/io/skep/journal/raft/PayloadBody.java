@@ -5,12 +5,12 @@ package io.skep.journal.raft;
  *
  * @param serializerId the id of its Pekko serializer
  * @param manifest the type information for that serializer; may be empty
- * @param sealed the serialized payload, encrypted
+ * @param encrypted the serialized payload, encrypted
  */
-record PayloadBody(int serializerId, String manifest, byte[] sealed) {
+record PayloadBody(int serializerId, String manifest, byte[] encrypted) {
 
   void writeTo(ByteWriter out) {
-    out.varLong(serializerId).string(manifest).raw(sealed);
+    out.varLong(serializerId).string(manifest).raw(encrypted);
   }
 
   static PayloadBody readFrom(ByteReader in) {

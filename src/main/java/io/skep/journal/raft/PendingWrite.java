@@ -14,5 +14,5 @@ record PendingWrite(
     long order,
     long term,
     long submittedAtNanos,
-    byte[] bytes,
+    byte[] encodedOperation,
     CompletableFuture<OperationResult> done) {}

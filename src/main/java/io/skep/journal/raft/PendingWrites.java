@@ -15,7 +15,7 @@ final class PendingWrites {
 
   void add(PendingWrite write) {
     queue.add(write);
-    queuedBytes += write.bytes().length;
+    queuedBytes += write.encodedOperation().length;
   }
 
   boolean isEmpty() {
@@ -32,10 +32,10 @@ final class PendingWrites {
     var batch = new ArrayList<PendingWrite>();
     int size = 0;
     for (var next = queue.peek();
-        next != null && (batch.isEmpty() || size + next.bytes().length <= maxEntryBytes);
+        next != null && (batch.isEmpty() || size + next.encodedOperation().length <= maxEntryBytes);
         next = queue.peek()) {
       batch.add(queue.remove());
-      size += next.bytes().length;
+      size += next.encodedOperation().length;
     }
     queuedBytes -= size;
     return batch;
@@ -59,16 +59,16 @@ final class PendingWrites {
     retries.sort(Comparator.comparingLong(PendingWrite::order).reversed());
     for (var write : retries) {
       queue.addFirst(write);
-      queuedBytes += write.bytes().length;
+      queuedBytes += write.encodedOperation().length;
     }
     retries.clear();
   }
 
   List<PendingWrite> removeMatching(Predicate<PendingWrite> filter) {
-    var taken = queue.stream().filter(filter).toList();
-    queue.removeAll(taken);
-    taken.forEach(write -> queuedBytes -= write.bytes().length);
-    return taken;
+    var removed = queue.stream().filter(filter).toList();
+    queue.removeAll(removed);
+    removed.forEach(write -> queuedBytes -= write.encodedOperation().length);
+    return removed;
   }
 
   Stream<PendingWrite> all() {

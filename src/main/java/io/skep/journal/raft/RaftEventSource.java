@@ -44,7 +44,7 @@ public final class RaftEventSource implements EventSource {
       if (checkpoint.isPresent()) {
         store.replaceBy(checkpoint.get());
       }
-      var applier = new Applier(store);
+      var applier = new EntryApplier(store);
       RaftLogReader.read(
           groupDir.resolve("current"),
           applier.state().appliedIndex() + 1,
@@ -90,7 +90,7 @@ public final class RaftEventSource implements EventSource {
 
   @Override
   public LogStart start() {
-    return store.state().start();
+    return store.state().archiveBoundary();
   }
 
   @Override
@@ -111,7 +111,7 @@ public final class RaftEventSource implements EventSource {
         row.body().adapterManifest(),
         payload.serializerId(),
         payload.manifest(),
-        payload.sealed()); // the encrypted bytes
+        payload.encrypted()); // the encrypted bytes
   }
 
   @Override

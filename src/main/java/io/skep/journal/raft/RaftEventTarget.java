@@ -52,7 +52,7 @@ public final class RaftEventTarget implements EventTarget {
   @Override
   public void startAt(LogStart start) {
     try (var change = store.newBatch()) {
-      change.commit(store.state().withStart(start));
+      change.commit(store.state().withArchiveBoundary(start));
     }
   }
 
@@ -64,7 +64,8 @@ public final class RaftEventTarget implements EventTarget {
         change.putEvent(event.index(), row(event));
         var previousHead = change.heads().computeIfAbsent(event.persistenceId(), store::head);
         boolean followsGap =
-            state.start().index() > 0 && event.sequenceNr() > previousHead.highestSequenceNr() + 1;
+            state.archiveBoundary().index() > 0
+                && event.sequenceNr() > previousHead.highestSequenceNr() + 1;
         var entityHead =
             (followsGap ? previousHead.withArchivedEvents() : previousHead)
                 .withHighestSequenceNr(event.sequenceNr());
@@ -102,7 +103,7 @@ public final class RaftEventTarget implements EventTarget {
 
   /** Returns a fixed view of the events added so far. */
   public EventLog log(PayloadCipher cipher, PayloadCodec codec) {
-    return new StoreEventLog(store, new Applier(store), new EventReader(cipher, codec));
+    return new StoreEventLog(store, new EntryApplier(store), new EventReader(cipher, codec));
   }
 
   /** Saves the store as the first checkpoint, and creates the files of the Raft group. */

@@ -40,7 +40,7 @@ public final class RaftJournal implements SwarmJournal {
   private static final int MAX_DIGESTS_PER_OPERATION = 5_000;
 
   private final EventStore store;
-  private final Applier applier;
+  private final EntryApplier applier;
   private final StoreEventLog log;
   private final EventReader reader;
   private final PayloadCipher cipher;
@@ -51,7 +51,7 @@ public final class RaftJournal implements SwarmJournal {
 
   private RaftJournal(
       EventStore store,
-      Applier applier,
+      EntryApplier applier,
       PayloadCipher cipher,
       PayloadCodec codec,
       RaftJournalConfig config,
@@ -91,7 +91,7 @@ public final class RaftJournal implements SwarmJournal {
     var store = StoreRepair.open(config);
     try {
       var journal =
-          new RaftJournal(store, new Applier(store), cipher, codec, config, disk, reserve);
+          new RaftJournal(store, new EntryApplier(store), cipher, codec, config, disk, reserve);
       journal.server.start(isNew);
       return journal;
     } catch (IOException | RuntimeException e) {
@@ -129,13 +129,13 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public Optional<JournalUnavailableException> unavailable() {
+  public Optional<JournalUnavailableException> whyUnavailable() {
     return server.unavailable();
   }
 
   @Override
-  public CompletionStage<Void> releaseReserve() {
-    return server.makeRoom();
+  public CompletionStage<Void> releaseDiskReserve() {
+    return server.releaseDiskReserve();
   }
 
   @Override
@@ -225,7 +225,7 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   @Override
-  public OptionalLong bytes() {
+  public OptionalLong storedBytes() {
     return OptionalLong.of(server.storedBytes());
   }
 
@@ -259,7 +259,7 @@ public final class RaftJournal implements SwarmJournal {
     return entities.writeFirstEvents(persistenceId, events, hasNoActor);
   }
 
-  EntityWrites entities() {
+  EntityWrites entityWrites() {
     return entities;
   }
 
@@ -267,12 +267,12 @@ public final class RaftJournal implements SwarmJournal {
     return applier.head(persistenceId);
   }
 
-  PayloadBody sealEvent(Object payload, String persistenceId, long sequenceNr) {
-    return seal(payload, EventRow.associatedData(persistenceId, sequenceNr));
+  PayloadBody encryptEvent(Object payload, String persistenceId, long sequenceNr) {
+    return encrypt(payload, EventRow.associatedData(persistenceId, sequenceNr));
   }
 
-  PayloadBody sealSnapshot(Object payload, String persistenceId, long sequenceNr) {
-    return seal(payload, SnapshotRow.associatedData(persistenceId, sequenceNr));
+  PayloadBody encryptSnapshot(Object payload, String persistenceId, long sequenceNr) {
+    return encrypt(payload, SnapshotRow.associatedData(persistenceId, sequenceNr));
   }
 
   /** The events of an entity that are not deleted, in order; both bounds are inclusive. */
@@ -291,7 +291,7 @@ public final class RaftJournal implements SwarmJournal {
     return reader;
   }
 
-  private PayloadBody seal(Object payload, String associatedData) {
+  private PayloadBody encrypt(Object payload, String associatedData) {
     var encoded = codec.encode(payload);
     return new PayloadBody(
         encoded.serializerId(), encoded.manifest(), cipher.seal(encoded.bytes(), associatedData));

@@ -100,7 +100,7 @@ public record RaftJournalConfig(
         dir, node, start, listen, Optional.of(swarmKey), limits, hasDiskReserve);
   }
 
-  /** Returns a copy that reserves disk space, see {@link SwarmJournal#releaseReserve}. */
+  /** Returns a copy that reserves disk space, see {@link SwarmJournal#releaseDiskReserve}. */
   public RaftJournalConfig withDiskReserve() {
     return new RaftJournalConfig(dir, node, start, listen, key, limits, true);
   }

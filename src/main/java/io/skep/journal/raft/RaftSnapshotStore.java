@@ -47,10 +47,11 @@ public final class RaftSnapshotStore extends SnapshotStore {
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    var sealed = journal.sealSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
+    var encrypted =
+        journal.encryptSnapshot(snapshot, metadata.persistenceId(), metadata.sequenceNr());
     return write(
         new Operation.SaveSnapshot(
-            metadata.persistenceId(), metadata.sequenceNr(), metadata.timestamp(), sealed));
+            metadata.persistenceId(), metadata.sequenceNr(), metadata.timestamp(), encrypted));
   }
 
   @Override

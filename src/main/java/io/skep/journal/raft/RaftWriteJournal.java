@@ -28,7 +28,7 @@ import scala.runtime.BoxedUnit;
  */
 public final class RaftWriteJournal extends AsyncWriteJournal {
   private final RaftJournal journal = RaftJournalExtension.get(context().system()).journal();
-  private final EntityWrites entities = journal.entities();
+  private final EntityWrites entityWrites = journal.entityWrites();
 
   public RaftWriteJournal() {}
 
@@ -56,7 +56,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   private boolean hasNothingToReplay(ReplayMessages replay) {
     return journal.caughtUp().isDone()
-        && entities.inFlight(replay.persistenceId()) == null
+        && entityWrites.inFlight(replay.persistenceId()) == null
         && journal.head(replay.persistenceId()).highestSequenceNr()
             < Math.max(1, replay.fromSequenceNr());
   }
@@ -105,7 +105,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
       // The event itself is invalid, so Pekko expects a rejection and not a failure.
       return journal.write(skipSequenceNrs(write)).thenApply(skipped -> Optional.of(e));
     }
-    return entities.write(operation);
+    return entityWrites.write(operation);
   }
 
   private static Object payload(PersistentRepr event) {
@@ -113,7 +113,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
   }
 
   private static Operation skipSequenceNrs(AtomicWrite rejected) {
-    return new Operation.SkipNumbers(
+    return new Operation.SkipSequenceNrs(
         rejected.persistenceId(), rejected.lowestSequenceNr(), rejected.highestSequenceNr());
   }
 
@@ -129,7 +129,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
           new EventBody(
               event.timestamp() == 0 ? System.currentTimeMillis() : event.timestamp(),
               event.manifest(),
-              journal.sealEvent(payload(event), event.persistenceId(), event.sequenceNr())));
+              journal.encryptEvent(payload(event), event.persistenceId(), event.sequenceNr())));
     }
     return new Operation.WriteEvents(
         first.persistenceId(), first.sequenceNr(), first.writerUuid(), bodies);
@@ -192,7 +192,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    CompletionStage<?> pending = entities.inFlight(persistenceId);
+    CompletionStage<?> pending = entityWrites.inFlight(persistenceId);
     if (pending == null && journal.caughtUp().isDone()) {
       return Future.successful(journal.head(persistenceId).highestSequenceNr());
     }

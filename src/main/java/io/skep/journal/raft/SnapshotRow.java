@@ -12,8 +12,8 @@ record SnapshotRow(long sequenceNr, long writtenAt, PayloadBody payload) {
   }
 
   byte[] toBytes() {
-    var out = new ByteWriter(payload.sealed().length + 64);
-    out.put(FORMAT).varLong(writtenAt);
+    var out = new ByteWriter(payload.encrypted().length + 64);
+    out.putByte(FORMAT).varLong(writtenAt);
     payload.writeTo(out);
     return out.toBytes();
   }

@@ -33,7 +33,7 @@ final class StoreBatch implements AutoCloseable {
     replaceEvent(index, row.toBytes());
     try {
       batch.put(
-          files.replay(),
+          files.sequenceIndex(),
           StoreKeys.sequenceKey(row.persistenceId(), row.sequenceNr()),
           new ByteWriter(10).varLong(index).toBytes());
     } catch (RocksDBException e) {
@@ -54,7 +54,7 @@ final class StoreBatch implements AutoCloseable {
     byte[] key = StoreKeys.sequenceKey(row.persistenceId(), row.sequenceNr());
     try {
       batch.delete(files.events(), StoreKeys.event(index));
-      batch.delete(files.replay(), key);
+      batch.delete(files.sequenceIndex(), key);
       return (long) row.toBytes().length + key.length;
     } catch (RocksDBException e) {
       throw new StoreFailedException("cannot remove event " + index, e);
@@ -66,13 +66,13 @@ final class StoreBatch implements AutoCloseable {
     try {
       if (to - from >= MAX_SINGLE_DELETES) {
         batch.deleteRange(
-            files.replay(),
+            files.sequenceIndex(),
             StoreKeys.sequenceKey(persistenceId, from),
             StoreKeys.sequenceKey(persistenceId, to + 1));
         return;
       }
       for (long number = from; number <= to; number++) {
-        batch.delete(files.replay(), StoreKeys.sequenceKey(persistenceId, number));
+        batch.delete(files.sequenceIndex(), StoreKeys.sequenceKey(persistenceId, number));
       }
     } catch (RocksDBException e) {
       throw new StoreFailedException("cannot delete events of " + persistenceId, e);

@@ -23,12 +23,12 @@ final class StoreEventLog implements EventLog {
   private static final int PAGE_SIZE = 1_000;
 
   private final EventStore store;
-  private final Applier applier;
+  private final EntryApplier applier;
   private final EventReader reader;
   private final RecentEvents recent = new RecentEvents();
   private final Set<LogSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
-  StoreEventLog(EventStore store, Applier applier, EventReader reader) {
+  StoreEventLog(EventStore store, EntryApplier applier, EventReader reader) {
     this.store = store;
     this.applier = applier;
     this.reader = reader;
@@ -53,15 +53,15 @@ final class StoreEventLog implements EventLog {
     }
     var rows = store.eventsAfter(afterIndex, limit);
     // Read the archive boundary after the rows, so that it covers any gap in them.
-    var start = store.state().start();
-    if (afterIndex < start.index()) {
+    var boundary = store.state().archiveBoundary();
+    if (afterIndex < boundary.index()) {
       var retained =
           rows.stream()
-              .filter(row -> row.index() < start.index())
-              .map(row -> toEvent(row, start.index()))
+              .filter(row -> row.index() < boundary.index())
+              .map(row -> toEvent(row, boundary.index()))
               .toList();
       // After the last retained event, a placeholder moves the reader past the gap.
-      return retained.isEmpty() ? List.of(start.placeholder()) : retained;
+      return retained.isEmpty() ? List.of(boundary.placeholder()) : retained;
     }
     var stored = rows.stream().map(reader::event).toList();
     recent.clearIfAnyEmptied(stored);
@@ -70,7 +70,7 @@ final class StoreEventLog implements EventLog {
 
   @Override
   public long lastArchivedIndex() {
-    return applier.state().start().index();
+    return applier.state().archiveBoundary().index();
   }
 
   @Override
@@ -153,7 +153,7 @@ final class StoreEventLog implements EventLog {
   void onApplied(List<EventStore.IndexedRow> events) {
     if (!subscriptions.isEmpty()) {
       for (var each : events) {
-        int size = each.row().body().payload().sealed().length; // encrypted size
+        int size = each.row().body().payload().encrypted().length; // encrypted size
         // Large events are not cached, so that a page from the cache is small.
         if (size <= EventStore.LARGE_EVENT_BYTES) {
           recent.add(reader.event(each), size);

@@ -91,9 +91,10 @@ final class StoreFiles implements AutoCloseable {
   private static StoreFiles open(Path directory, boolean readOnly) throws RocksDBException {
     var cache = new LRUCache(CACHE_BYTES);
     var bloom = new BloomFilter(BLOOM_BITS_PER_KEY, false);
-    var plain = options(new BlockBasedTableConfig().setBlockCache(cache));
-    var filtered = options(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom));
-    var database =
+    var unfiltered = options(new BlockBasedTableConfig().setBlockCache(cache));
+    var withBloom =
+        options(new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom));
+    var dbOptions =
         new DBOptions()
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
@@ -109,18 +110,19 @@ final class StoreFiles implements AutoCloseable {
             .setMaxLogFileSize(MEBIBYTE);
     var descriptors =
         List.of(
-            family("default", plain),
-            family("events", plain),
-            family("entities", filtered),
-            family("replay", filtered),
-            family("snapshots", plain));
+            family("default", unfiltered),
+            family("events", unfiltered),
+            family("entities", withBloom),
+            family("replay", withBloom),
+            family("snapshots", unfiltered));
     var handles = new ArrayList<ColumnFamilyHandle>();
-    var resources = new ArrayList<AutoCloseable>(List.of(cache, bloom, plain, filtered, database));
+    var resources =
+        new ArrayList<AutoCloseable>(List.of(cache, bloom, unfiltered, withBloom, dbOptions));
     try {
       var db =
           readOnly
-              ? RocksDB.openReadOnly(database, directory.toString(), descriptors, handles)
-              : RocksDB.open(database, directory.toString(), descriptors, handles);
+              ? RocksDB.openReadOnly(dbOptions, directory.toString(), descriptors, handles)
+              : RocksDB.open(dbOptions, directory.toString(), descriptors, handles);
       resources.add(db);
       resources.addAll(handles);
       return new StoreFiles(resources, db, handles, readOnly);
@@ -158,7 +160,7 @@ final class StoreFiles implements AutoCloseable {
   }
 
   /** Maps persistence id and sequence number to the log index. */
-  ColumnFamilyHandle replay() {
+  ColumnFamilyHandle sequenceIndex() {
     return families.get(3);
   }
 
@@ -172,7 +174,7 @@ final class StoreFiles implements AutoCloseable {
     return property(events(), "rocksdb.cur-size-all-mem-tables");
   }
 
-  long bytes() {
+  long liveSstBytes() {
     long sum = 0;
     for (var family : families) {
       sum += property(family, "rocksdb.live-sst-files-size");
@@ -220,7 +222,7 @@ final class StoreFiles implements AutoCloseable {
     }
     try (var upper = new Slice(StoreKeys.sequenceKey(persistenceId, to + 1));
         var options = new ReadOptions().setIterateUpperBound(upper);
-        var iterator = db.newIterator(replay(), options)) {
+        var iterator = db.newIterator(sequenceIndex(), options)) {
       iterator.seek(StoreKeys.sequenceKey(persistenceId, from));
       iterator.status();
       return iterator.isValid() ? StoreKeys.sequenceNr(iterator.key()) : to + 1;
@@ -233,7 +235,7 @@ final class StoreFiles implements AutoCloseable {
       keys.add(StoreKeys.sequenceKey(persistenceId, number));
     }
     var indexes = new ArrayList<Long>(keys.size());
-    for (var index : db.multiGetAsList(Collections.nCopies(keys.size(), replay()), keys)) {
+    for (var index : db.multiGetAsList(Collections.nCopies(keys.size(), sequenceIndex()), keys)) {
       if (index != null) {
         indexes.add(new ByteReader(index).varLong());
       }

@@ -11,7 +11,8 @@ import java.util.UUID;
  * @param lastEventIndex the index of the latest event, 0 for none
  * @param openTerm the latest term that a leader has opened by logging a marker event, 0 for none
  * @param leaderProcessId identifies that leader's process
- * @param start the last event that has moved to an archive; serialized only if there is one
+ * @param archiveBoundary the last event that has moved to an archive; serialized only if there is
+ *     one
  */
 record StoreState(
     long appliedTerm,
@@ -19,23 +20,25 @@ record StoreState(
     long lastEventIndex,
     long openTerm,
     UUID leaderProcessId,
-    LogStart start) {
+    LogStart archiveBoundary) {
   private static final int FORMAT = 1;
   static final StoreState EMPTY = new StoreState(0, -1, 0, 0, new UUID(0, 0), LogStart.NONE);
 
   StoreState withApplied(long term, long index) {
-    return new StoreState(term, index, lastEventIndex, openTerm, leaderProcessId, start);
+    return new StoreState(term, index, lastEventIndex, openTerm, leaderProcessId, archiveBoundary);
   }
 
   StoreState withLastEvent(long index) {
-    return new StoreState(appliedTerm, appliedIndex, index, openTerm, leaderProcessId, start);
+    return new StoreState(
+        appliedTerm, appliedIndex, index, openTerm, leaderProcessId, archiveBoundary);
   }
 
   StoreState withOpenTerm(long term, UUID processId) {
-    return new StoreState(appliedTerm, appliedIndex, lastEventIndex, term, processId, start);
+    return new StoreState(
+        appliedTerm, appliedIndex, lastEventIndex, term, processId, archiveBoundary);
   }
 
-  StoreState withStart(LogStart newStart) {
+  StoreState withArchiveBoundary(LogStart newStart) {
     return new StoreState(
         appliedTerm, appliedIndex, lastEventIndex, openTerm, leaderProcessId, newStart);
   }
@@ -43,15 +46,15 @@ record StoreState(
   byte[] toBytes() {
     var out =
         new ByteWriter(64)
-            .put(FORMAT)
+            .putByte(FORMAT)
             .varLong(appliedTerm)
             .varLong(appliedIndex)
             .varLong(lastEventIndex)
             .varLong(openTerm)
             .fixedLong(leaderProcessId.getMostSignificantBits())
             .fixedLong(leaderProcessId.getLeastSignificantBits());
-    if (start.index() > 0) {
-      out.varLong(start.index()).varLong(start.writtenAt());
+    if (archiveBoundary.index() > 0) {
+      out.varLong(archiveBoundary.index()).varLong(archiveBoundary.writtenAt());
     }
     return out.toBytes();
   }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Moves local volumes between nodes, with one {@link MoveWork} job per move in progress. */
 public final class DataMoves implements NodeWork<MoveId> {
   @Override
-  public Feature feature() {
+  public Feature requiredFeature() {
     return Feature.DATA_MOVES;
   }
 

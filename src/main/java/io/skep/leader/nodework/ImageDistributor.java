@@ -67,7 +67,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
     }
     if (pinned != null) {
       ImageDelivery delivery =
-          new ImageDelivery(pinned, List.of(node), ImageDelivery.Copies.ONE, List.of());
+          new ImageDelivery(pinned, List.of(node), ImageDelivery.MinCopies.ONE, List.of());
       String error = run(pinned, delivery, service.desiredIndex(), isNeeded).orElse(CANCELLED);
       // A delivery skips an unavailable node, so success does not prove that the image is there.
       return error.isEmpty() && hasImage(node, pinned)
@@ -216,8 +216,8 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
             "bytes " + bytes);
     var _ =
         job.term()
-            .timed()
-            .request(
+            .commandsWithTimeout()
+            .idempotentRequest(
                 job.term().ids().next() + "-" + route.to().value(),
                 new RequestServed(
                     "receive",

@@ -35,10 +35,10 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
   public record Update(ServiceId service, long revision) {}
 
   /** Per service, the revision of the running update for which a job has been started. */
-  private final Map<ServiceId, Long> started = new ConcurrentHashMap<>();
+  private final Map<ServiceId, Long> startedRevisions = new ConcurrentHashMap<>();
 
   @Override
-  public Feature feature() {
+  public Feature requiredFeature() {
     return Feature.PULLS_AHEAD;
   }
 
@@ -56,11 +56,14 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
 
   private Stream<Update> newUpdate(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
-    if (service == null || service.hasSettled() || service.hasPaused() || !view.allows(feature())) {
-      started.remove(id);
+    if (service == null
+        || service.hasNoOpenUpdate()
+        || service.hasPausedUpdate()
+        || !view.supports(requiredFeature())) {
+      startedRevisions.remove(id);
       return Stream.empty();
     }
-    return Objects.equals(started.put(id, service.revision()), service.revision())
+    return Objects.equals(startedRevisions.put(id, service.revision()), service.revision())
         ? Stream.empty()
         : Stream.of(new Update(id, service.revision()));
   }
@@ -68,7 +71,7 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
   /** Returns when all nodes have been asked, or when every node of a batch failed to pull. */
   @Override
   public void run(Update update, NodeJob job) {
-    NodeClient nodes = job.questions();
+    NodeClient client = job.newClient();
     Set<NodeId> done = new HashSet<>();
     while (!job.isStopped()) {
       SwarmView view = job.view();
@@ -82,10 +85,10 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
       List<NodeId> batch =
           next.nodes().stream()
               .filter(node -> !done.contains(node))
-              .sorted(Comparator.comparing(node -> nodes.silentFor(node).isPositive()))
+              .sorted(Comparator.comparing(node -> client.silentFor(node).isPositive()))
               .limit(MAX_CONCURRENT_PULLS)
               .toList();
-      var replies = job.inParallel(batch, node -> nodes.ask(node, pull, ANSWER_TIMEOUT));
+      var replies = job.inParallel(batch, node -> client.ask(node, pull, ANSWER_TIMEOUT));
       if (replies.values().stream()
           .allMatch(it -> new AgentAnswer.Pulled(false).equals(it.answer()))) {
         return;

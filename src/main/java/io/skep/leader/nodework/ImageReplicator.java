@@ -24,7 +24,7 @@ public final class ImageReplicator implements NodeWork<String> {
   private static final Duration START_DELAY = Duration.ofSeconds(10);
 
   @Override
-  public Feature feature() {
+  public Feature requiredFeature() {
     return Feature.IMAGE_SENDING;
   }
 

@@ -23,7 +23,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
   private static final Duration FORECAST_TIMEOUT = Duration.ofSeconds(10);
 
   @Override
-  public Feature feature() {
+  public Feature requiredFeature() {
     return Feature.IMAGE_SENDING;
   }
 
@@ -34,51 +34,52 @@ public final class ImageSender implements NodeWork<ImageNeed> {
 
   @Override
   public Stream<ImageNeed> affectedJobs(SwarmView view, List<LoggedEvent> events) {
-    return events.stream().flatMap(event -> ImageNeed.after(view, event));
+    return events.stream().flatMap(event -> ImageNeed.createdBy(view, event));
   }
 
   @Override
   public void run(ImageNeed need, NodeJob job) {
-    while (isOpen(need, job)) {
+    while (isStillNeeded(need, job)) {
       deliver(need, job);
-      if (isOpen(need, job)) {
+      if (isStillNeeded(need, job)) {
         job.sleep(NodeClient.RETRY_INTERVAL);
       }
     }
   }
 
-  private static boolean isOpen(ImageNeed need, NodeJob job) {
-    return !job.isStopped() && need.cause(job.view()).isPresent();
+  private static boolean isStillNeeded(ImageNeed need, NodeJob job) {
+    return !job.isStopped() && need.causeIndex(job.view()).isPresent();
   }
 
   /** Runs one delivery of the image, and records the outcome. */
   static void deliver(ImageNeed need, NodeJob job) {
     SwarmView view = job.view();
     long startNanos = job.nanoTime();
-    ForecastBudget effort =
+    ForecastBudget budget =
         new ForecastBudget(
             job.term().limits(), () -> job.nanoTime() - startNanos < FORECAST_TIMEOUT.toNanos());
-    ImageDistributor sending = new ImageDistributor(job, job.questions());
-    need.cause(view)
+    ImageDistributor distributor = new ImageDistributor(job, job.newClient());
+    need.causeIndex(view)
         .ifPresent(
             cause ->
-                sending
+                distributor
                     .run(
                         need.image(),
-                        ImageDeliveries.of(need, view, job.term().clock().instant(), effort),
+                        ImageDeliveries.of(need, view, job.term().clock().instant(), budget),
                         cause,
-                        () -> isOpen(need, job))
-                    .ifPresent(error -> recordOutcome(sending, need, error, sending.meta(cause))));
+                        () -> isStillNeeded(need, job))
+                    .ifPresent(
+                        error -> recordOutcome(distributor, need, error, distributor.meta(cause))));
   }
 
   /** Records the outcome ("" is success). If that fails, the delivery runs again. */
   private static void recordOutcome(
-      ImageDistributor sending, ImageNeed need, String error, Meta meta) {
-    NodeJob job = sending.job();
+      ImageDistributor distributor, ImageNeed need, String error, Meta meta) {
+    NodeJob job = distributor.job();
     Term term = job.term();
     switch (need) {
       case ImageNeed.OfDeployment it ->
-          job.join(term.timed().deployment(it.id(), it.resultCommand(error), meta));
+          job.join(term.commandsWithTimeout().deployment(it.id(), it.resultCommand(error), meta));
       case ImageNeed.OfUpdate it ->
           it.imageWait(job.view())
               .map(
@@ -87,9 +88,13 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                           ? wait.resumeCommand()
                           : wait.failureCommand(error, meta.time(), term.limits()))
               .ifPresent(
-                  planned -> job.join(term.timed().service(planned.id(), planned.command(), meta)));
+                  planned ->
+                      job.join(
+                          term.commandsWithTimeout()
+                              .service(planned.id(), planned.command(), meta)));
       case ImageNeed.OfTasks it -> {
-        var _ = sending.retain(it.node(), it.image(), error); // An error fails the waiting tasks.
+        var _ =
+            distributor.retain(it.node(), it.image(), error); // An error fails the waiting tasks.
       }
       case ImageNeed.OfService _ -> {
         if (!error.isEmpty()) {

@@ -54,7 +54,7 @@ final class MoveWork {
   private final MoveId id;
 
   /** The log index of the move's last event. The fields below are reset when it changes. */
-  private long version;
+  private long lastEventIndex;
 
   private NodeClient nodes;
   private final List<Long> bytesPerPass = new ArrayList<>();
@@ -64,19 +64,19 @@ final class MoveWork {
   MoveWork(NodeJob job, MoveId id) {
     this.term = job.term();
     this.job = job;
-    this.nodes = job.questions();
+    this.nodes = job.newClient();
     this.id = id;
   }
 
   /** Runs until the move ends or this node stops being the leader. */
   void run() {
     for (MoveSteps steps = currentSteps(); steps != null; steps = currentSteps()) {
-      if (steps.entry().index() != version) {
-        version = steps.entry().index();
-        nodes = job.questions();
+      if (steps.versionedMove().index() != lastEventIndex) {
+        lastEventIndex = steps.versionedMove().index();
+        nodes = job.newClient();
         bytesPerPass.clear();
         clearFailure();
-        progressKey = VolumeCargo.destination(steps.partName());
+        progressKey = VolumeCargo.destination(steps.currentPartName());
       }
       MoveStep step = trySetAside(steps).orElse(steps.next());
       while (step != null) {
@@ -107,7 +107,7 @@ final class MoveWork {
   private AgentQuestion.SetVolumesAside setAsideRequest(MoveSteps steps, int partIndex) {
     Part part = steps.move().spec().parts().get(partIndex);
     return new AgentQuestion.SetVolumesAside(
-        steps.partName(partIndex), version, part.volumes(), part.to().hostname());
+        steps.partName(partIndex), lastEventIndex, part.volumes(), part.to().hostname());
   }
 
   private void clearFailure() {
@@ -129,33 +129,36 @@ final class MoveWork {
         yield null;
       }
       case MoveStep.SendCommand(MoveCommand command) ->
-          awaitCommand(term.timed().move(id, command, meta())); // timed(): commands with a timeout
+          awaitCommand(
+              term.commandsWithTimeout()
+                  .move(id, command, meta())); // timed(): commands with a timeout
       case MoveStep.Drain(NodeCommand.UpdateNode update) ->
-          awaitCommand(term.timed().node(steps.move().spec().from().id(), update, meta()));
+          awaitCommand(
+              term.commandsWithTimeout().node(steps.move().spec().from().id(), update, meta()));
       case MoveStep.Copy(boolean finalPass) when finalPass -> copy(steps, true);
       case MoveStep.Copy _ ->
           ensureImages(steps)
               .orElseGet(
                   () ->
                       LivePasses.needsAnother(bytesPerPass) ? copy(steps, false) : prepare(steps));
-      case MoveStep.Adopt(NodeId node) ->
+      case MoveStep.RenameCopies(NodeId node) ->
           request(
               steps,
               node,
-              new AgentQuestion.AdoptVolumes(steps.partName(), version, volumes),
+              new AgentQuestion.AdoptVolumes(steps.currentPartName(), lastEventIndex, volumes),
               steps::movedEvent);
-      case MoveStep.SetAside(NodeId node, int moved) ->
+      case MoveStep.RenameOldCopies(NodeId node, int moved) ->
           request(
               steps,
               node,
               setAsideRequest(steps, moved),
               names -> new MoveEvent.OldCopyKept(moved, names));
-      case MoveStep.Discard(NodeId node) ->
+      case MoveStep.DeleteCopies(NodeId node) ->
           request(
               steps,
               node,
               new AgentQuestion.DiscardVolumes(
-                  steps.partName(), version, unconfirmedVolumes(steps)),
+                  steps.currentPartName(), lastEventIndex, unconfirmedVolumes(steps)),
               kept -> new MoveEvent.CopyDiscarded(part, kept));
     };
   }
@@ -168,7 +171,7 @@ final class MoveWork {
   }
 
   private Meta meta() {
-    return new Meta(term.clock().instant(), PRINCIPAL, Cause.event(version));
+    return new Meta(term.clock().instant(), PRINCIPAL, Cause.event(lastEventIndex));
   }
 
   /** Awaits the command. If it was not stored, returns a wait, after which the step is redone. */
@@ -196,7 +199,11 @@ final class MoveWork {
     NodeId from = steps.move().spec().from().id();
     NodeId to = steps.move().currentPart().to().id();
     Cargo cargo =
-        new VolumeCargo(steps.partName(), version, steps.move().currentPart().volumes(), finalPass);
+        new VolumeCargo(
+            steps.currentPartName(),
+            lastEventIndex,
+            steps.move().currentPart().volumes(),
+            finalPass);
     Transfers.Outcome outcome =
         new Transfers(job, nodes)
             .run(
@@ -220,7 +227,7 @@ final class MoveWork {
 
   private boolean isCurrent(@Nullable MoveSteps steps) {
     return steps != null
-        && steps.entry().index() == version
+        && steps.versionedMove().index() == lastEventIndex
         && !(steps.next() instanceof MoveStep.SendCommand);
   }
 

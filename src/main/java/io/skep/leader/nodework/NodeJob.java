@@ -42,7 +42,7 @@ public final class NodeJob {
   }
 
   /** Returns a new client for requests to nodes, with no memory of unanswered requests. */
-  public NodeClient questions() {
+  public NodeClient newClient() {
     return new NodeClient(this, context.agents(), feature);
   }
 
@@ -69,7 +69,7 @@ public final class NodeJob {
     change.complete(true);
   }
 
-  boolean hasChange() {
+  boolean hasPendingSignal() {
     return change.isDone();
   }
 

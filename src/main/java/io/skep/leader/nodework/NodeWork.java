@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 public interface NodeWork<K> {
   /** Returns the feature that a node must support to receive this work's requests. */
-  Feature feature();
+  Feature requiredFeature();
 
   /** Returns the keys of all jobs that may have work to do in this view. */
   Stream<K> pendingJobs(SwarmView view);

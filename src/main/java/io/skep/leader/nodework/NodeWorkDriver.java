@@ -61,7 +61,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
     if (existing != null) {
       existing.signalChange();
     } else if (!stopped) {
-      NodeJob job = new NodeJob(context, work.feature(), () -> stopped);
+      NodeJob job = new NodeJob(context, work.requiredFeature(), () -> stopped);
       running.put(key, job);
       context
           .workers()
@@ -77,7 +77,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
   /** Restarts the job if a change was signalled that the job may have missed. */
   private synchronized void onFinished(K key, NodeJob job) {
     running.remove(key);
-    if (job.hasChange()) {
+    if (job.hasPendingSignal()) {
       startOrWake(key);
     }
   }

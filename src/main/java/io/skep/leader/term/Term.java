@@ -14,14 +14,14 @@ import java.util.function.LongSupplier;
  * @param view this manager's copy of the swarm state, which includes all events of earlier terms
  * @param commands sends commands without a timeout, because a control loop would repeat a command
  *     that timed out but is still in progress
- * @param timed the same, but commands time out after {@code skep.command.timeout}
+ * @param commandsWithTimeout the same, but commands time out after {@code skep.command.timeout}
  * @param committed the index of the last committed event
  */
 public record Term(
     long number,
     LiveView view,
     Commands commands,
-    Commands timed,
+    Commands commandsWithTimeout,
     LongSupplier committed,
     SwarmClock clock,
     IdSource ids,

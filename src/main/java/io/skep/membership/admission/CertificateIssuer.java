@@ -1,7 +1,7 @@
 package io.skep.membership.admission;
 
 import io.skep.ca.CertificateAuthority;
-import io.skep.ca.ExternalAuthorities;
+import io.skep.ca.ExternalCaClients;
 import io.skep.ca.Identity;
 import io.skep.ca.PkiException;
 import io.skep.ca.SecretCipher;
@@ -22,13 +22,13 @@ import java.util.concurrent.CompletionStage;
  */
 public final class CertificateIssuer {
   private final SecretCipher secretCipher;
-  private final ExternalAuthorities external;
+  private final ExternalCaClients externalCas;
   private final InstantSource clock;
 
   public CertificateIssuer(
-      SecretCipher secretCipher, ExternalAuthorities external, InstantSource clock) {
+      SecretCipher secretCipher, ExternalCaClients externalCas, InstantSource clock) {
     this.secretCipher = secretCipher;
-    this.external = external;
+    this.externalCas = externalCas;
     this.clock = clock;
   }
 
@@ -37,14 +37,14 @@ public final class CertificateIssuer {
   }
 
   /** Returns the PEM chain. Fails with {@link ControlException}, 503 if a retry may succeed. */
-  public CompletionStage<String> sign(Cluster cluster, String request, Identity identity) {
+  public CompletionStage<String> sign(Cluster cluster, String csrPem, Identity identity) {
     List<String> urls =
-        ExternalAuthorities.urls(cluster.spec().caConfig(), signingRoot(cluster), root(cluster));
+        ExternalCaClients.urls(cluster.spec().caConfig(), signingRoot(cluster), root(cluster));
     if (urls.isEmpty()) {
-      return CompletableFuture.completedFuture(signLocally(cluster, request, identity));
+      return CompletableFuture.completedFuture(signLocally(cluster, csrPem, identity));
     }
     return CompletableFuture.supplyAsync(
-        () -> signExternally(cluster, urls, request, identity),
+        () -> signExternally(cluster, urls, csrPem, identity),
         task -> Thread.ofVirtual().name("external-ca").start(task));
   }
 
@@ -52,22 +52,22 @@ public final class CertificateIssuer {
    * Signs this manager's own certificate when the leader cannot. Unlike {@link #sign}, falls back
    * to the swarm's CA key, because an external CA may refuse the manager's expired certificate.
    */
-  public CompletionStage<String> signOwn(Cluster cluster, String request, Identity identity) {
-    return CompletableFuture.completedStage(request)
-        .thenCompose(_ -> sign(cluster, request, identity))
+  public CompletionStage<String> signOwn(Cluster cluster, String csrPem, Identity identity) {
+    return CompletableFuture.completedStage(csrPem)
+        .thenCompose(_ -> sign(cluster, csrPem, identity))
         .exceptionallyCompose(
             failure -> {
               RootRotation rotation = cluster.rotation();
               if (rotation != null && rotation.caKey() != null) {
-                return CompletableFuture.completedStage(signLocally(cluster, request, identity));
+                return CompletableFuture.completedStage(signLocally(cluster, csrPem, identity));
               }
               Sealed key = cluster.caKey();
               return key == null
                   ? CompletableFuture.failedStage(failure)
                   : CompletableFuture.completedStage(
-                      CertificateAuthority.of(root(cluster), secretCipher.open(key))
+                      CertificateAuthority.of(root(cluster), secretCipher.decrypt(key))
                           .sign(
-                              request,
+                              csrPem,
                               identity,
                               cluster.spec().certificateValidity(),
                               clock.instant()));
@@ -90,13 +90,13 @@ public final class CertificateIssuer {
   }
 
   private String signExternally(
-      Cluster cluster, List<String> urls, String request, Identity identity) {
+      Cluster cluster, List<String> urls, String csrPem, Identity identity) {
     String roots =
         cluster.rotation() == null ? root(cluster) : root(cluster) + signingRoot(cluster);
     try {
-      return external
+      return externalCas
           .clientFor(urls, roots)
-          .sign(request, identity, intermediates(cluster), root(cluster));
+          .sign(csrPem, identity, intermediates(cluster), root(cluster));
     } catch (SignerUnavailable e) {
       throw new ControlException(
           503, "rpc error: code = Unavailable desc = external CA: " + e.getMessage());
@@ -106,7 +106,7 @@ public final class CertificateIssuer {
     }
   }
 
-  private String signLocally(Cluster cluster, String request, Identity identity) {
+  private String signLocally(Cluster cluster, String csrPem, Identity identity) {
     RootRotation rotation = cluster.rotation();
     Sealed key = rotation == null ? cluster.caKey() : rotation.caKey();
     if (key == null) {
@@ -115,8 +115,8 @@ public final class CertificateIssuer {
     }
     try {
       return CertificateAuthority.of(
-              signingRoot(cluster), secretCipher.open(key), intermediates(cluster))
-          .sign(request, identity, cluster.spec().certificateValidity(), clock.instant());
+              signingRoot(cluster), secretCipher.decrypt(key), intermediates(cluster))
+          .sign(csrPem, identity, cluster.spec().certificateValidity(), clock.instant());
     } catch (PkiException e) {
       throw new ControlException(400, String.valueOf(e.getMessage()));
     }

@@ -27,10 +27,10 @@ public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
   /** Throws {@link JoinService#invalidToken} if the token is not valid now. */
   public static JoinTokenGrant of(
       String token, Cluster cluster, SecretCipher secretCipher, Instant now) {
-    return JoinToken.role(
+    return JoinToken.roleOf(
             token,
-            secretCipher.open(cluster.workerToken()),
-            secretCipher.open(cluster.managerToken()))
+            secretCipher.decrypt(cluster.workerToken()),
+            secretCipher.decrypt(cluster.managerToken()))
         .map(role -> new JoinTokenGrant(role, null))
         .orElseGet(() -> ofLimitedToken(JoinToken.fingerprint(token), cluster, now));
   }
@@ -39,7 +39,7 @@ public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
     JoinPass pass =
         cluster
             .findPass(fingerprint)
-            .filter(each -> each.isOpen(now))
+            .filter(each -> each.isUsable(now))
             .orElseThrow(JoinService::invalidToken);
     return new JoinTokenGrant(NodeRole.of(pass.role()), fingerprint);
   }

@@ -43,14 +43,14 @@ public final class Readmission {
 
   /** Throws unless the node may rejoin in this role; {@code node} is null if it was removed. */
   public static void requireMayRejoin(
-      NodeId id, @Nullable Node node, NodeRole role, NodeRole granted) {
+      NodeId id, @Nullable Node node, NodeRole role, NodeRole tokenRole) {
     if (node == null) {
       throw new ControlException(
           404,
           "node %s was removed from the swarm, and can only join as a new node: run \"docker swarm leave --force\" here, which removes its containers, and join again"
               .formatted(id));
     }
-    if (role == NodeRole.MANAGER && granted != NodeRole.MANAGER) {
+    if (role == NodeRole.MANAGER && tokenRole != NodeRole.MANAGER) {
       throw new ControlException(
           403,
           "node %s is a manager (expected: the token from \"docker swarm join-token manager\")"

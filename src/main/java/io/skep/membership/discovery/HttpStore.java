@@ -60,7 +60,7 @@ record HttpStore(URI server, String key, StoreTls tls) {
     try {
       return (authorization.isEmpty() ? request : request.header("Authorization", authorization))
           .build();
-    } catch (IllegalArgumentException withTheToken) { // no cause: it quotes the token
+    } catch (IllegalArgumentException e) { // no cause: it quotes the token
       throw new IOException("the token has characters that no HTTP header may have");
     }
   }

@@ -37,7 +37,7 @@ public record AddressChoice(
     if (managerAddress.isPresent()) {
       IpAddress manager = managerAddress.get();
       return longestPrefixMatch(host.addresses(), manager)
-          .filter(address -> address.commonBits(manager) >= SAME_NETWORK_BITS)
+          .filter(address -> address.commonPrefixLength(manager) >= SAME_NETWORK_BITS)
           .or(
               () ->
                   longestPrefixMatch(reachedAddresses(host), manager)
@@ -71,6 +71,6 @@ public record AddressChoice(
   private static Optional<IpAddress> longestPrefixMatch(List<IpAddress> addresses, IpAddress to) {
     return addresses.stream()
         .filter(address -> address.isIpv6() == to.isIpv6())
-        .max(Comparator.comparingInt(address -> address.commonBits(to)));
+        .max(Comparator.comparingInt(address -> address.commonPrefixLength(to)));
   }
 }

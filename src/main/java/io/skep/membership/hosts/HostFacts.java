@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 
 /**
  * The facts about a host (system, addresses, state of Skep) that a script has gathered over SSH as
- * {@code login} (USER@HOST). The values are its output lines, grouped by their first word.
+ * {@code userAndHost} (USER@HOST). The values are its output lines, grouped by their first word.
  */
-public record HostFacts(String login, Map<String, List<String>> values) {
+public record HostFacts(String userAndHost, Map<String, List<String>> values) {
   /** The host's local address of the SSH connection. */
   public static final String SSH_ADDRESS = "ssh-address";
 
@@ -24,7 +24,7 @@ public record HostFacts(String login, Map<String, List<String>> values) {
   public static final String REACHED_AT = "reached-at";
 
   /** The host's node ID, if its Skep daemon responds and is in a swarm. */
-  public static final String NODE = "node";
+  public static final String NODE_ID = "node";
 
   /** The {@code LocalNodeState} of the host's Skep daemon; empty if it does not respond. */
   public static final String NODE_STATE = "node-state";
@@ -53,10 +53,10 @@ public record HostFacts(String login, Map<String, List<String>> values) {
                         Collectors.toUnmodifiableList()))));
   }
 
-  public HostFacts with(String name, String value) {
+  public HostFacts withValue(String name, String value) {
     Map<String, List<String>> more = new HashMap<>(values);
     more.put(name, Stream.concat(all(name).stream(), Stream.of(value)).toList());
-    return new HostFacts(login, more);
+    return new HostFacts(userAndHost, more);
   }
 
   public List<String> all(String name) {

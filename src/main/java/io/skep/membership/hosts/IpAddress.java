@@ -31,10 +31,10 @@ public record IpAddress(String text) {
     return parts.length == 2
         && parts[0].matches("(\\d+\\.){3}\\d+|.*:.*")
         && parts[1].matches("\\d{1,3}")
-        && parse(parts[0]).filter(it -> Integer.parseInt(parts[1]) <= it.bits()).isPresent();
+        && parse(parts[0]).filter(it -> Integer.parseInt(parts[1]) <= it.bitLength()).isPresent();
   }
 
-  private int bits() {
+  private int bitLength() {
     return isIpv6() ? 128 : 32;
   }
 
@@ -49,12 +49,12 @@ public record IpAddress(String text) {
   /** Whether this address is in a subnet, which must be valid. */
   public boolean isIn(String cidr) {
     String[] parts = cidr.split("/", -1);
-    return commonBits(new IpAddress(parts[0])) >= Integer.parseInt(parts[1]);
+    return commonPrefixLength(new IpAddress(parts[0])) >= Integer.parseInt(parts[1]);
   }
 
   /** In bits; -1 if the address families differ. */
-  public int commonBits(IpAddress other) {
-    return isIpv6() == other.isIpv6() ? bits() - number().xor(other.number()).bitLength() : -1;
+  public int commonPrefixLength(IpAddress other) {
+    return isIpv6() == other.isIpv6() ? bitLength() - number().xor(other.number()).bitLength() : -1;
   }
 
   private BigInteger number() {

@@ -42,11 +42,11 @@ public record RebootMark(Instant began, String bootId, String availability) {
   }
 
   /** Whether a command at this time resumes the run that set the label. */
-  public boolean isResumedAt(Instant now) {
+  public boolean isResumableAt(Instant now) {
     return now.isBefore(began.plus(MAX_RESUME_AGE));
   }
 
-  public String text() {
+  public String labelValue() {
     return began.truncatedTo(ChronoUnit.SECONDS) + " " + bootId + " " + availability;
   }
 }

@@ -26,7 +26,7 @@ public record ServiceCount(
         .toList();
   }
 
-  public boolean isComplete() {
+  public boolean runsAllTasks() {
     return running >= desired;
   }
 

@@ -35,14 +35,14 @@ public record SetupPlan(
   private static final int DEFAULT_MANAGERS = 3;
   private static final long MAX_CLOCK_DIFFERENCE_SECONDS = 30;
 
-  public enum Entry {
+  public enum JoinMode {
     CREATES,
     JOINS_AS_MANAGER,
     JOINS_AS_WORKER,
     IS_MEMBER
   }
 
-  public record Step(HostFacts host, String address, Entry entry) {}
+  public record Step(HostFacts host, String address, JoinMode joinMode) {}
 
   /** A slot (one replica) with volumes on a node, and its {@link DataPolicy#LABEL} value. */
   public record SlotData(String slot, String node, String policy) {}
@@ -80,7 +80,7 @@ public record SetupPlan(
     /** Returns the hosts that are not nodes of the swarm yet. */
     public List<HostFacts> newHosts(@Nullable Swarm swarm) {
       return hosts.stream()
-          .filter(host -> swarm == null || swarm.node(host.get(HostFacts.NODE)).isEmpty())
+          .filter(host -> swarm == null || swarm.node(host.get(HostFacts.NODE_ID)).isEmpty())
           .toList();
     }
 
@@ -90,7 +90,7 @@ public record SetupPlan(
     }
   }
 
-  public Map<String, String> swarmLabels() {
+  public Map<String, String> newSwarmLabels() {
     return Map.of(
         LABEL,
         "true",
@@ -122,20 +122,20 @@ public record SetupPlan(
     List<Step> joins = new ArrayList<>();
     AddressChoice addresses = request.addresses(swarm);
     for (HostFacts host : request.hosts()) {
-      ListedNode node = swarm == null ? null : swarm.node(host.get(HostFacts.NODE)).orElse(null);
+      ListedNode node = swarm == null ? null : swarm.node(host.get(HostFacts.NODE_ID)).orElse(null);
       if (node != null) {
-        members.add(new Step(host, node.address(), Entry.IS_MEMBER));
+        members.add(new Step(host, node.address(), JoinMode.IS_MEMBER));
         continue;
       }
       String address = addresses.addressOf(host).map(IpAddress::text).orElse("");
       joinProblems(host, address, request, remaining)
-          .forEach(problem -> refusals.add(host.login() + ": " + problem));
+          .forEach(problem -> refusals.add(host.userAndHost() + ": " + problem));
       // A reinstalled host replaces the down node that has the same address.
       remaining.stream()
           .filter(it -> it.isDown() && it.address().equals(address))
           .forEach(removals::add);
       remaining.removeAll(removals);
-      joins.add(new Step(host, address, Entry.JOINS_AS_WORKER));
+      joins.add(new Step(host, address, JoinMode.JOINS_AS_WORKER));
     }
     // A slot's data policy says whether it may start empty elsewhere: freely, never, or later.
     for (ListedNode node : removals) {
@@ -163,8 +163,8 @@ public record SetupPlan(
     int missing = missingManagers(request, swarm, remaining, joins.size(), refusals);
     for (int i = 0; i < joins.size() && missing > 0; i++, missing--) {
       Step step = joins.get(i);
-      Entry entry = swarm == null && i == 0 ? Entry.CREATES : Entry.JOINS_AS_MANAGER;
-      joins.set(i, new Step(step.host(), step.address(), entry));
+      JoinMode joinMode = swarm == null && i == 0 ? JoinMode.CREATES : JoinMode.JOINS_AS_MANAGER;
+      joins.set(i, new Step(step.host(), step.address(), joinMode));
     }
     List<ListedNode> promotions =
         remaining.stream().filter(node -> !node.isManager() && node.isUp()).limit(missing).toList();
@@ -233,7 +233,7 @@ public record SetupPlan(
 
   private static List<String> joinProblems(
       HostFacts host, String address, Request request, List<ListedNode> nodes) {
-    if (host.has("has-swarm-data") || host.has(HostFacts.NODE)) {
+    if (host.has("has-swarm-data") || host.has(HostFacts.NODE_ID)) {
       return List.of(
           switch (host.get(HostFacts.NODE_STATE)) {
             case "" ->
@@ -271,13 +271,13 @@ public record SetupPlan(
     for (int i = 0; i < hosts.size(); i++) {
       HostFacts host = hosts.get(i);
       for (HostFacts other : hosts.subList(0, i)) {
-        String both = other.login() + " and " + host.login();
+        String both = other.userAndHost() + " and " + host.userAndHost();
         long skewSeconds =
             Math.abs(host.number(HostFacts.CLOCK_OFFSET) - other.number(HostFacts.CLOCK_OFFSET));
         if (host.get("boot").equals(other.get("boot"))) {
           problems.add(both + " are the same host");
         } else if (host.hostname().equals(other.hostname())
-            && !(host.has(HostFacts.NODE) && other.has(HostFacts.NODE))) {
+            && !(host.has(HostFacts.NODE_ID) && other.has(HostFacts.NODE_ID))) {
           problems.add(
               "%s are both called %s; rename one with hostnamectl set-hostname"
                   .formatted(both, host.hostname()));

@@ -62,7 +62,7 @@ public final class ComposeFile implements ComposeService.Declarations {
                   // they must be read in Docker's stack format.
                   document.put("x-skep-format", "stack");
                 }
-                if (translated.needsFormat313()) {
+                if (translated.needsVersion3Point13()) {
                   document.put("version", "3.13"); // Only if needed: older clients reject 3.13.
                 }
                 translated
@@ -144,7 +144,7 @@ public final class ComposeFile implements ComposeService.Declarations {
   @Override
   public String volume(JsonNode mount) {
     String name = mount.path("Source").asText();
-    ComposeService.move(
+    ComposeService.moveFields(
         mount.path("VolumeOptions"),
         document.withObjectProperty("volumes").withObjectProperty(key(name)).put("name", name),
         "Labels=labels",
@@ -200,7 +200,7 @@ public final class ComposeFile implements ComposeService.Declarations {
     }
     String configFile = file + "." + key(name);
     configs.put(configFile, Base64.getDecoder().decode(config.at("/Spec/Data").asText()));
-    ComposeService.move(
+    ComposeService.moveFields(
         config.path("Spec").deepCopy(),
         declare("config", name).put("file", "./" + configFile),
         "Labels=labels",

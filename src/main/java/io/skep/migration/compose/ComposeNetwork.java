@@ -22,7 +22,7 @@ final class ComposeNetwork {
 
   /** Fills in a network's declaration; returns the settings that Compose cannot express. */
   static List<String> translate(JsonNode network, ObjectNode to) {
-    ComposeService.move(
+    ComposeService.moveFields(
         network.deepCopy(),
         to,
         "Driver=driver",
@@ -52,7 +52,7 @@ final class ComposeNetwork {
     for (JsonNode pool : ipam.path("Config")) {
       String subnet = pool.path("Subnet").asText("");
       if (!subnet.isEmpty()) {
-        List<String> custom = customSettings(pool, subnet);
+        List<String> custom = nonDefaultSettings(pool, subnet);
         lost.addAll(custom);
         if (!custom.isEmpty() || !DEFAULT_POOL_SUBNET.matcher(subnet).matches()) {
           to.withArray("/ipam/config").addObject().put("subnet", subnet);
@@ -62,11 +62,11 @@ final class ComposeNetwork {
     return lost;
   }
 
-  private static List<String> customSettings(JsonNode pool, String subnet) {
+  private static List<String> nonDefaultSettings(JsonNode pool, String subnet) {
     List<String> settings = new ArrayList<>();
     String gateway = pool.path("Gateway").asText("").replaceFirst("/.*", "");
     if (!gateway.isEmpty()
-        && !gateway.equals(IpBlock.text(IpBlock.plus(IpBlock.first(subnet), 1)))) {
+        && !gateway.equals(IpBlock.text(IpBlock.plus(IpBlock.firstAddress(subnet), 1)))) {
       settings.add("Gateway " + gateway);
     }
     String range = pool.path("IPRange").asText("");

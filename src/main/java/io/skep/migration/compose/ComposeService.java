@@ -54,13 +54,13 @@ final class ComposeService {
     translateContainer(remaining.at(CONTAINER));
     translateReferences(remaining.at(CONTAINER), declarations);
     translateDeploy(service.withObjectProperty("deploy"));
-    move(
+    moveFields(
         remaining.at(TASK + "/LogDriver"),
         service,
         "Name=logging/driver",
         "Options=logging/options");
     for (JsonNode port : remaining.at("/EndpointSpec/Ports")) {
-      move(
+      moveFields(
           port,
           service.withArrayProperty("ports").addObject(),
           "TargetPort=target",
@@ -75,7 +75,7 @@ final class ComposeService {
   }
 
   /** Whether the service uses fields that need Compose format 3.13 instead of 3.9. */
-  boolean needsFormat313() {
+  boolean needsVersion3Point13() {
     return service.path("healthcheck").has("start_interval")
         || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
   }
@@ -104,7 +104,7 @@ final class ComposeService {
       take(from, "Healthcheck/StartInterval"); // 0 is the default, and needs no format 3.13.
     }
     // OomScoreAdj is not translated: Docker's client (28.2) accepts oom_score_adj, but drops it.
-    move(
+    moveFields(
         from,
         service,
         "Image=image",
@@ -127,7 +127,7 @@ final class ComposeService {
         "DNSConfig/Search=dns_search",
         "Healthcheck/Test=healthcheck/test",
         "Healthcheck/Retries=healthcheck/retries");
-    move(
+    moveFields(
         from,
         service,
         ComposeService::duration,
@@ -144,7 +144,7 @@ final class ComposeService {
               name -> service.withArrayProperty("extra_hosts").add(name + ":" + hostsEntry[0]));
     }
     for (JsonNode limit : take(from, "Ulimits")) {
-      move(
+      moveFields(
           limit,
           service.withObjectProperty("ulimits").putObject(limit.path("Name").asText()),
           "Soft=soft",
@@ -154,7 +154,7 @@ final class ComposeService {
 
   private void translateReferences(JsonNode container, Declarations declarations) {
     for (JsonNode attachment : SwarmObjects.attachments(remaining)) {
-      move(
+      moveFields(
           attachment,
           service.withObjectProperty("networks").putObject(declarations.network(attachment)),
           "Aliases=aliases",
@@ -169,7 +169,7 @@ final class ComposeService {
         ((ObjectNode) mount)
             .put("Source", declarations.clusterVolume(mount.path("Source").asText()));
       }
-      move(
+      moveFields(
           mount,
           to,
           "Type=type",
@@ -198,7 +198,7 @@ final class ComposeService {
   }
 
   private void addFileReference(JsonNode reference, String kind, String source) {
-    move(
+    moveFields(
         reference.path("File"),
         service.withArrayProperty(kind).addObject().put("source", source),
         "Name=target",
@@ -217,7 +217,7 @@ final class ComposeService {
     if (job.path("MaxConcurrent").equals(job.path("TotalCompletions"))) {
       take(job, "MaxConcurrent");
     }
-    move(
+    moveFields(
         remaining,
         to,
         "Mode/Replicated/Replicas=replicas",
@@ -228,30 +228,30 @@ final class ComposeService {
       JsonNode from = remaining.path(kind + "Config");
       if (!from.isEmpty()) {
         ObjectNode config = to.putObject(kind.toLowerCase(Locale.ROOT) + "_config");
-        move(
+        moveFields(
             from,
             config,
             "Parallelism=parallelism",
             "FailureAction=failure_action",
             "MaxFailureRatio=max_failure_ratio",
             "Order=order");
-        move(from, config, ComposeService::duration, "Delay=delay", "Monitor=monitor");
+        moveFields(from, config, ComposeService::duration, "Delay=delay", "Monitor=monitor");
       }
     }
     JsonNode restart = remaining.at(TASK + "/RestartPolicy");
-    move(
+    moveFields(
         restart,
         to,
         "Condition=restart_policy/condition",
         "MaxAttempts=restart_policy/max_attempts");
-    move(
+    moveFields(
         restart,
         to,
         ComposeService::duration,
         "Delay=restart_policy/delay",
         "Window=restart_policy/window");
     JsonNode placement = remaining.at(TASK + "/Placement");
-    move(
+    moveFields(
         placement,
         to,
         "Constraints=placement/constraints",
@@ -260,7 +260,7 @@ final class ComposeService {
         .path("Preferences")
         .forEach(
             each ->
-                move(
+                moveFields(
                     each,
                     to.withArray("/placement/preferences").addObject(),
                     "Spread/SpreadDescriptor=spread"));
@@ -268,7 +268,7 @@ final class ComposeService {
   }
 
   private static void translateResources(JsonNode from, ObjectNode to) {
-    move(
+    moveFields(
         from,
         to,
         nanos ->
@@ -276,15 +276,15 @@ final class ComposeService {
                 BigDecimal.valueOf(nanos.asLong(), 9).stripTrailingZeros().toPlainString()),
         "Limits/NanoCPUs=resources/limits/cpus",
         "Reservations/NanoCPUs=resources/reservations/cpus");
-    move(
+    moveFields(
         from,
         to,
         bytes -> TextNode.valueOf(bytes.asText()),
         "Limits/MemoryBytes=resources/limits/memory",
         "Reservations/MemoryBytes=resources/reservations/memory");
-    move(from, to, "Limits/Pids=resources/limits/pids");
+    moveFields(from, to, "Limits/Pids=resources/limits/pids");
     for (JsonNode each : from.findValues("DiscreteResourceSpec")) {
-      move(
+      moveFields(
           each,
           to.withArray("/resources/reservations/generic_resources")
               .addObject()
@@ -300,11 +300,11 @@ final class ComposeService {
   }
 
   /** Moves the fields that are set; each is given as {@code path/in/source=path/in/target}. */
-  static void move(JsonNode from, ObjectNode to, String... fields) {
-    move(from, to, UnaryOperator.identity(), fields);
+  static void moveFields(JsonNode from, ObjectNode to, String... fields) {
+    moveFields(from, to, UnaryOperator.identity(), fields);
   }
 
-  private static void move(
+  private static void moveFields(
       JsonNode from, ObjectNode to, UnaryOperator<JsonNode> convert, String... fields) {
     for (String field : fields) {
       String[] paths = field.split("=");
@@ -313,7 +313,7 @@ final class ComposeService {
         map.remove(
             List.of(
                 StackSpec.NAMESPACE,
-                StackSpec.IMAGE,
+                StackSpec.IMAGE_LABEL,
                 NetworkSpec.VXLANS_OPTION,
                 DataHosts.LABEL,
                 StartAfter.LABEL));

@@ -13,13 +13,13 @@ final class ComposeVolume {
   /** Fills in a volume's declaration; the function declares a secret and returns its key. */
   static void translate(JsonNode volume, ObjectNode to, UnaryOperator<String> declareSecret) {
     JsonNode copy = volume.deepCopy();
-    ComposeService.move(copy, to, "Driver=driver", "Options=driver_opts", "Labels=labels");
+    ComposeService.moveFields(copy, to, "Driver=driver", "Options=driver_opts", "Labels=labels");
     JsonNode from = copy.at("/ClusterVolume/Spec");
     ObjectNode spec = to.putObject("x-cluster-spec");
     spec.putObject("access_mode")
         .putObject(
             from.path("AccessMode").hasNonNull("MountVolume") ? "mount_volume" : "block_volume");
-    ComposeService.move(
+    ComposeService.moveFields(
         from,
         spec,
         "Group=group",
@@ -32,7 +32,7 @@ final class ComposeVolume {
         "Availability=availability");
     for (String kind : List.of("Requisite", "Preferred")) {
       for (JsonNode topology : from.path("AccessibilityRequirements").path(kind)) {
-        ComposeService.move(
+        ComposeService.moveFields(
             topology,
             spec.withArray("/accessibility_requirements/" + kind.toLowerCase(Locale.ROOT))
                 .addObject(),

@@ -86,13 +86,13 @@ public record PublishLabels(List<PortLimit> limits) {
 
   private static PublishScope parseScope(String value) {
     String[] entries = value.split(",", MAX_ENTRIES + 1);
-    List<String> blocks = new ArrayList<>();
+    List<String> cidrs = new ArrayList<>();
     for (String entry : entries) {
-      PublishScope.parseBlock(entry.strip()).ifPresent(blocks::add);
+      PublishScope.parseCidr(entry.strip()).ifPresent(cidrs::add);
     }
-    return entries.length > MAX_ENTRIES || blocks.size() < entries.length
+    return entries.length > MAX_ENTRIES || cidrs.size() < entries.length
         ? PublishScope.NONE
-        : new PublishScope(blocks);
+        : new PublishScope(cidrs);
   }
 
   /** Returns the addresses on which the port is published. */
@@ -139,15 +139,15 @@ public record PublishLabels(List<PortLimit> limits) {
 
   /** Describes what an invalid label should look like; empty if the label is valid. */
   private String expected(PortLimit limit, List<PortConfig> ports) {
-    List<String> blocks = limit.scope().blocks();
+    List<String> cidrs = limit.scope().cidrs();
     if (parseLimit(limit.key(), limit.scope()).isEmpty()) {
       return "a published port or range after the name, as in .8080, .5000-5099 or .53/udp";
     }
-    if (blocks.isEmpty()) {
+    if (cidrs.isEmpty()) {
       return "up to %d addresses or subnets with commas between, such as 127.0.0.1,10.1.0.0/16"
           .formatted(MAX_ENTRIES);
     }
-    if (blocks.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
+    if (cidrs.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
       return "no link-local IPv6 address";
     }
     // 0 in the label for all ports
@@ -155,7 +155,7 @@ public record PublishLabels(List<PortLimit> limits) {
       return "a port that the service publishes; it is the published port, not the target";
     }
     boolean meshOnIpv6Loopback =
-        blocks.contains("::1/128")
+        cidrs.contains("::1/128")
             && ports.stream()
                 .filter(port -> !PublishMode.HOST.is(port.publishMode()))
                 .anyMatch(port -> scope(port).equals(limit.scope()));

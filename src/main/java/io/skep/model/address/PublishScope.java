@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The node addresses on which a port is published, as a list of CIDR blocks. */
-public record PublishScope(List<String> blocks) {
+public record PublishScope(List<String> cidrs) {
   public static final String ALL_IPV4 = "0.0.0.0/0";
 
   public static final String ALL_IPV6 = "::/0";
@@ -25,8 +25,8 @@ public record PublishScope(List<String> blocks) {
 
   /** Sorts the blocks, and drops those that are within another. */
   public PublishScope {
-    List<String> all = blocks;
-    blocks =
+    List<String> all = cidrs;
+    cidrs =
         all.stream()
             .filter(block -> all.stream().noneMatch(other -> isWithin(block, other)))
             .distinct()
@@ -35,7 +35,7 @@ public record PublishScope(List<String> blocks) {
   }
 
   /** Normalizes an address or subnet to a CIDR block; empty if the text is neither. */
-  static Optional<String> parseBlock(String text) {
+  static Optional<String> parseCidr(String text) {
     var parts = BLOCK.matcher(text);
     if (!parts.matches()) {
       return Optional.empty();
@@ -47,14 +47,16 @@ public record PublishScope(List<String> blocks) {
       int bits = parts.group(2) == null ? defaultBits : Integer.parseInt(parts.group(2));
       return bits > maxBits || text.contains(":") != (maxBits > Integer.SIZE)
           ? Optional.empty()
-          : Optional.of(IpBlock.text(IpBlock.first(parts.group(1) + "/" + bits)) + "/" + bits);
+          : Optional.of(
+              IpBlock.text(IpBlock.firstAddress(parts.group(1) + "/" + bits)) + "/" + bits);
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
   private static boolean isWithin(String block, String other) {
-    return prefixLength(other) < prefixLength(block) && contains(other, IpBlock.first(block));
+    return prefixLength(other) < prefixLength(block)
+        && contains(other, IpBlock.firstAddress(block));
   }
 
   private static int prefixLength(String block) {
@@ -62,13 +64,14 @@ public record PublishScope(List<String> blocks) {
   }
 
   private static boolean contains(String block, byte[] address) {
-    byte[] first = IpBlock.first(block);
+    byte[] first = IpBlock.firstAddress(block);
     return first.length == address.length
-        && Arrays.equals(first, IpBlock.first(IpBlock.text(address) + "/" + prefixLength(block)));
+        && Arrays.equals(
+            first, IpBlock.firstAddress(IpBlock.text(address) + "/" + prefixLength(block)));
   }
 
   public boolean contains(InetAddress address) {
-    return blocks.stream().anyMatch(block -> contains(block, address.getAddress()));
+    return cidrs.stream().anyMatch(block -> contains(block, address.getAddress()));
   }
 
   /** Returns the address of a /32 or /128 block; empty for a larger subnet. */
@@ -79,9 +82,9 @@ public record PublishScope(List<String> blocks) {
 
   @Override
   public String toString() {
-    return blocks.isEmpty()
+    return cidrs.isEmpty()
         ? "no address"
-        : blocks.stream()
+        : cidrs.stream()
             .map(block -> singleAddress(block).orElse(block))
             .collect(Collectors.joining(", "));
   }

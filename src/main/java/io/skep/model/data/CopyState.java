@@ -23,7 +23,7 @@ public enum CopyState {
   }
 
   /** Whether the volume may hold data, so that a task must not start on an empty one instead. */
-  public boolean needsProtection() {
+  public boolean mayHoldData() {
     return this != EMPTY && this != GIVEN_UP;
   }
 

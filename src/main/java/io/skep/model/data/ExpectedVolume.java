@@ -71,7 +71,7 @@ public record ExpectedVolume(
     if (moved && state != CopyState.GIVEN_UP) {
       return CopyState.MOVED;
     }
-    if (!state.needsProtection()) {
+    if (!state.mayHoldData()) {
       return found.exists() ? CopyState.EMPTY : state;
     }
     if (!found.validId().isEmpty() && (id.isEmpty() || id.equals(found.id()) || inUse)) {

@@ -30,7 +30,7 @@ public record SlotUse(String service, ServiceId serviceId, long slot, String sou
     }
   }
 
-  public boolean sameAs(SlotUse other) {
+  public boolean isSameMount(SlotUse other) {
     return service.equals(other.service) && slot == other.slot && source.equals(other.source);
   }
 

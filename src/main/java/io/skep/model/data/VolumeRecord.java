@@ -129,7 +129,7 @@ public record VolumeRecord(
   /** Returns the record with this user added, or replacing the entry for the same mount. */
   public VolumeRecord with(SlotUse user) {
     List<SlotUse> all = new ArrayList<>(users);
-    all.replaceAll(each -> each.sameAs(user) ? user : each);
+    all.replaceAll(each -> each.isSameMount(user) ? user : each);
     if (!all.contains(user)) {
       all.add(user);
     }
@@ -180,7 +180,7 @@ public record VolumeRecord(
         name, host, original, content, users, owner, currentSince, index, dataSince, lastBackup);
   }
 
-  public VolumeRecord withHistory(@Nullable Instant since, @Nullable LastBackup backup) {
+  public VolumeRecord withDataHistory(@Nullable Instant since, @Nullable LastBackup backup) {
     return new VolumeRecord(
         name, host, original, content, users, owner, currentSince, version, since, backup);
   }

@@ -1,7 +1,7 @@
 package io.skep.model.data;
 
 import io.skep.model.Immutable;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.spec.ComposeLabels;
 import io.skep.model.spec.ComposeService;
@@ -18,18 +18,18 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   }
 
   /** Returns the task's service name; empty for a standalone container or {@code skep run}. */
-  public String service() {
+  public String serviceName() {
     // Checks the name too, because an image from docker commit inherits a task's labels.
     return container.equals(label("com.docker.swarm.task.name"))
-            && !OneOff.isOneOff(new ServiceId(label("com.docker.swarm.service.id")))
+            && !OneOffNames.isOneOff(new ServiceId(label("com.docker.swarm.service.id")))
         ? label("com.docker.swarm.service.name")
         : "";
   }
 
-  /** Like {@link #service}, but also returns the service of a {@code skep run} container. */
-  public String owner() {
+  /** Like {@link #serviceName}, but also returns the service of a {@code skep run} container. */
+  public String ownerServiceName() {
     return container.equals(label("com.docker.swarm.task.name"))
-        ? OneOff.ownerName(label("com.docker.swarm.service.name"))
+        ? OneOffNames.originName(label("com.docker.swarm.service.name"))
         : "";
   }
 
@@ -42,7 +42,7 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   public Optional<String> composeService() {
     return Optional.of(
             ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE)))
-        .filter(_ -> service().isEmpty() && label(ComposeLabels.ONE_OFF).equals("False"));
+        .filter(_ -> serviceName().isEmpty() && label(ComposeLabels.ONE_OFF).equals("False"));
   }
 
   /** Whether a label allows the container to share any volume with other writers. */
@@ -52,8 +52,8 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
 
   /** Whether both are tasks of the same slot, as during a start-first update. */
   public boolean isInSameSlot(VolumeWriter other) {
-    return !service().isEmpty()
-        && !other.service().isEmpty()
+    return !serviceName().isEmpty()
+        && !other.serviceName().isEmpty()
         && slotName().equals(other.slotName());
   }
 
@@ -69,18 +69,19 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
     if (sharing == ExpectedVolume.Sharing.OPEN || allowsSharing() || other.allowsSharing()) {
       return false;
     }
-    if (isComposeVersionOf(other.service()) || other.isComposeVersionOf(service())) {
+    if (isComposeVersionOf(other.serviceName()) || other.isComposeVersionOf(serviceName())) {
       return true;
     }
     boolean sameSlot = isInSameSlot(other);
     if (!sameSlot && !program.sameAs(other.program)) {
       return false;
     }
-    if (service().isEmpty() != other.service().isEmpty()) {
+    if (serviceName().isEmpty() != other.serviceName().isEmpty()) {
       return true;
     }
     boolean declaredTogether =
-        service().equals(other.service()) || (!stack().isEmpty() && stack().equals(other.stack()));
+        serviceName().equals(other.serviceName())
+            || (!stack().isEmpty() && stack().equals(other.stack()));
     return (sharing == ExpectedVolume.Sharing.STACK && (sameSlot || !declaredTogether))
         || program.runsDatabase()
         || holdsDatabase.getAsBoolean();

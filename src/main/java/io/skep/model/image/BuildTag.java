@@ -49,7 +49,7 @@ public final class BuildTag {
     return matches(name) || name.startsWith(LEGACY_PREFIX);
   }
 
-  public static boolean isBefore(String name, Instant time) {
+  public static boolean wasStartedBefore(String name, Instant time) {
     Matcher parts = NAME.matcher(name);
     return parts.matches() && Long.parseLong(parts.group(1)) < time.getEpochSecond();
   }

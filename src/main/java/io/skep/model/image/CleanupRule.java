@@ -25,10 +25,11 @@ public record CleanupRule(int highPercent, int lowPercent) {
   }
 
   /** A pulled image. It is in use if any container, running or not, was created from it. */
-  public record Candidate(PulledImage pull, LocalImage image, boolean hasChildren, boolean inUse) {
+  public record Candidate(
+      PulledImage pull, LocalImage image, boolean hasChildImages, boolean inUse) {
     /** Returns the verdict, given the IDs of the images that services need. */
     public Verdict verdict(Set<String> needed) {
-      if (hasChildren || !pull.accountsFor(image)) {
+      if (hasChildImages || !pull.coversAllTagsOf(image)) {
         return Verdict.FOREIGN;
       }
       if (inUse) {

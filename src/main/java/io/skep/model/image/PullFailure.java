@@ -25,7 +25,7 @@ public enum PullFailure {
       Pattern.compile("(?i)not found|manifest unknown|name unknown|no matching manifest");
 
   /** Whether other credentials may help. */
-  public boolean mayBeLogin() {
+  public boolean mayBeAuthError() {
     return this == LOGIN_REFUSED || this == LOGIN_REFUSED_OR_MISSING;
   }
 
@@ -53,7 +53,7 @@ public enum PullFailure {
    * Returns the error for a task whose image is not on the node and could not be pulled. The kind
    * of failure comes first, because {@code docker service ps} shows only 30 characters.
    */
-  public static String taskError(String image, String notFoundMessage, String engineError) {
+  public static String taskError(String image, String dockerNotFound, String engineError) {
     // A name without a registry often means an image that was built on another host.
     boolean mayBeLocal =
         ImageName.registry(image).isEmpty()
@@ -63,9 +63,9 @@ public enum PullFailure {
         switch (ofEngineError(engineError)) {
           case LOGIN_REFUSED -> "Registry login refused for " + image;
           case LOGIN_REFUSED_OR_MISSING ->
-              mayBeLocal ? notFoundMessage : "Registry access denied for " + image;
-          case MISSING -> notFoundMessage;
-          case OTHER -> mayBeLocal ? notFoundMessage : "Cannot pull " + image;
+              mayBeLocal ? dockerNotFound : "Registry access denied for " + image;
+          case MISSING -> dockerNotFound;
+          case OTHER -> mayBeLocal ? dockerNotFound : "Cannot pull " + image;
         };
     return summary + SEPARATOR + engineError;
   }

@@ -40,7 +40,7 @@ public record PulledImage(
   }
 
   /** Whether the recorded pulls account for all of the image's tags and digests. */
-  public boolean accountsFor(LocalImage image) {
+  public boolean coversAllTagsOf(LocalImage image) {
     if (image.isOnlyPinned()) {
       return true; // Has only Skep's own tags: from another node, or a build that lost its tag.
     }

@@ -65,7 +65,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         return Optional.of(week(week));
       }
       Matcher match = DATE_TIME.matcher(toNumericDate(text));
-      return match.matches() && isComplete(match) ? Optional.of(time(match)) : Optional.empty();
+      return match.matches() && hasDateOrTime(match) ? Optional.of(time(match)) : Optional.empty();
     } catch (DateTimeException unreadable) {
       return Optional.empty();
     }
@@ -103,7 +103,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
         .orElseThrow(() -> new DateTimeException(start));
   }
 
-  private static boolean isComplete(Matcher match) {
+  private static boolean hasDateOrTime(Matcher match) {
     return match.group("day") != null
         || match.group("minute") != null
         || match.group("half") != null;

@@ -14,18 +14,18 @@ import java.util.stream.Collectors;
  * or runs a release that is too old for the query ("unsupported").
  */
 public record Inventories(
-    Map<NodeId, Inventory> found, Map<NodeId, String> unresponsive, Set<NodeId> unsupported) {
+    Map<NodeId, Inventory> byNode, Map<NodeId, String> unresponsive, Set<NodeId> unsupported) {
   public static final Inventories NONE = new Inventories(Map.of(), Map.of(), Set.of());
 
   public Inventories {
-    found = Collections.unmodifiableMap(new TreeMap<>(found));
+    byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
     unresponsive = Collections.unmodifiableMap(new TreeMap<>(unresponsive));
     unsupported = Collections.unmodifiableSet(new TreeSet<>(unsupported));
   }
 
   /** Returns the nodes that are known to have this volume or host path. */
   public Set<NodeId> nodesWith(String source) {
-    return found.entrySet().stream()
+    return byNode.entrySet().stream()
         .filter(each -> each.getValue().has(source))
         .map(Map.Entry::getKey)
         .collect(Collectors.toCollection(TreeSet::new));

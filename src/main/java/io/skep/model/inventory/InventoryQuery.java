@@ -63,7 +63,7 @@ public record InventoryQuery(
         List.of());
   }
 
-  public boolean asksNothing() {
+  public boolean hasNoCriteria() {
     return Stream.of(volumes, paths, ports, projects, services, networks).allMatch(List::isEmpty);
   }
 

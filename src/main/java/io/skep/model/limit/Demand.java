@@ -19,12 +19,12 @@ public record Demand(long tasks, long memory, long subscriptions) {
 
   /** Returns a service's demand. It keeps two specs, and each task has a copy in its events. */
   public static Demand ofService(Size spec, long tasks) {
-    long specBytes = (long) Math.min(CAP, spec.memory() * (tasks + 2.0));
+    long specBytes = (long) Math.min(CAP, spec.heapBytes() * (tasks + 2.0));
     return new Demand(Math.min(CAP, tasks), OVERHEAD_BYTES + specBytes, 0);
   }
 
   public static Demand ofSubscription(Size spec) {
-    return new Demand(0, OVERHEAD_BYTES + spec.memory(), 1);
+    return new Demand(0, OVERHEAD_BYTES + spec.heapBytes(), 1);
   }
 
   public Demand plus(Demand other) {

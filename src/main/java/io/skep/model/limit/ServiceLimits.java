@@ -32,13 +32,13 @@ public final class ServiceLimits {
         .or(
             () ->
                 change.check(Limit.SPEC_BYTES, "bytes of the spec", each -> Size.of(each).bytes()))
-        .or(() -> change.check(Limit.TASKS, "tasks", ServiceLimits::tasks))
+        .or(() -> change.check(Limit.TASKS, "tasks", ServiceLimits::slotCount))
         .or(
             () ->
                 change.check(
                     Limit.SWARM_MEMORY,
                     "estimated bytes of the spec times its tasks",
-                    each -> memory(each, tasks(each))));
+                    each -> memory(each, slotCount(each))));
   }
 
   private record Change(Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
@@ -71,7 +71,7 @@ public final class ServiceLimits {
   }
 
   /** Returns the number of slots in the spec; 0 for a global service, which has one per node. */
-  public static long tasks(ServiceSpec spec) {
+  public static long slotCount(ServiceSpec spec) {
     return Math.max(replicas(spec), completions(spec));
   }
 

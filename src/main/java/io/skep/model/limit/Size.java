@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /** The size of a spec: the length of its JSON, and an estimate of its heap usage in bytes. */
-public record Size(long bytes, long memory) {
+public record Size(long bytes, long heapBytes) {
   /** The heap overhead of each field name and each value, besides its text. */
   private static final long VALUE_OVERHEAD_BYTES = 32;
 

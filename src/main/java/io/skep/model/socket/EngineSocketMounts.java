@@ -1,6 +1,6 @@
 package io.skep.model.socket;
 
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +15,22 @@ public final class EngineSocketMounts {
   private EngineSocketMounts() {}
 
   /** Checks a container on a host whose engine listens at Docker's default socket path. */
-  public static boolean mountsEngineSocket(Map<String, String> labels, Collection<String> sources) {
-    return mountsEngineSocket(labels, sources, List.of(SocketPaths.DEFAULT));
+  public static boolean mountsEngineSocket(
+      Map<String, String> labels, Collection<String> mountSources) {
+    return mountsEngineSocket(labels, mountSources, List.of(SocketPaths.DEFAULT));
   }
 
   /**
    * Whether a container mounts the engine's socket without having opted in by label. Tasks do not
    * count, because their service decides which socket they get.
    *
-   * @param sources as the engine itself lists them
+   * @param mountSources as the engine itself lists them
    */
   public static boolean mountsEngineSocket(
-      Map<String, String> labels, Collection<String> sources, Collection<String> enginePaths) {
+      Map<String, String> labels, Collection<String> mountSources, Collection<String> enginePaths) {
     return !labels.containsKey(TASK_ID_LABEL)
-        && !"engine".equals(labels.get(SocketLabels.SOCKET))
-        && sources.stream()
+        && !"engine".equals(labels.get(DockerSocketLabels.SOCKET))
+        && mountSources.stream()
             .anyMatch(source -> enginePaths.stream().anyMatch(socket -> exposes(source, socket)));
   }
 

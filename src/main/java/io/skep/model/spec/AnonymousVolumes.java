@@ -21,7 +21,7 @@ public final class AnonymousVolumes {
   public static final String LABEL = "io.skep.volumes.anonymous";
 
   /** The placeholder name for all anonymous volumes of a slot; no real volume can have it. */
-  public static final String SOURCE = "(anonymous)";
+  public static final String PLACEHOLDER = "(anonymous)";
 
   public static final String KEEP = "keep";
 

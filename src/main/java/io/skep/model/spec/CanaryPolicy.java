@@ -73,7 +73,7 @@ public record CanaryPolicy(
     }
     return Optional.ofNullable(spec.taskTemplate())
         // Freely: tasks ignore their data.
-        .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+        .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely))
         .flatMap(task -> LocalVolumes.writable(task).stream().findFirst())
         .map(
             volume ->

@@ -113,7 +113,7 @@ public enum ContainerOption {
     return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
   }
 
-  public boolean accepts(String value) {
+  public boolean isValidValue(String value) {
     return value.length() <= MAX_VALUE_LENGTH && syntax.matcher(value).matches();
   }
 
@@ -159,7 +159,7 @@ public enum ContainerOption {
 
   public static Optional<SpecFault> validate(Map<ContainerOption, String> options) {
     return options.entrySet().stream()
-        .filter(each -> !each.getKey().accepts(each.getValue()))
+        .filter(each -> !each.getKey().isValidValue(each.getValue()))
         .findFirst()
         .map(
             each ->

@@ -41,10 +41,10 @@ final class CronExpression {
   private final boolean eitherDay;
   private final boolean ambiguous;
 
-  private CronExpression(List<String> written, boolean legacyDayRule) {
-    boolean hasSeconds = written.size() == FIELDS_WITH_SECONDS;
+  private CronExpression(List<String> givenFields, boolean legacyDayRule) {
+    boolean hasSeconds = givenFields.size() == FIELDS_WITH_SECONDS;
     List<String> fields =
-        hasSeconds ? written : Stream.concat(Stream.of("0"), written.stream()).toList();
+        hasSeconds ? givenFields : Stream.concat(Stream.of("0"), givenFields.stream()).toList();
     seconds = CronField.SECOND.values(fields.get(0));
     minutes = CronField.MINUTE.values(fields.get(1));
     hours = CronField.HOUR.values(fields.get(2));
@@ -78,7 +78,7 @@ final class CronExpression {
       }
       IntStream.range(0, count)
           .mapToObj(at -> fields.stream().map(it -> it[Math.min(at, it.length - 1)]).toList())
-          .map(written -> new CronExpression(written, legacyDayRule))
+          .map(givenFields -> new CronExpression(givenFields, legacyDayRule))
           .forEach(all::add);
     }
     return all;
@@ -108,7 +108,7 @@ final class CronExpression {
     return fixedTime;
   }
 
-  boolean matchesEitherDay() {
+  boolean matchesEitherDayField() {
     return eitherDay;
   }
 

@@ -28,7 +28,7 @@ public sealed interface DataPolicy {
   record Never() implements DataPolicy {}
 
   /** The slot is scheduled like one without volumes. */
-  record Freely() implements DataPolicy {}
+  record MoveFreely() implements DataPolicy {}
 
   /** The slot waits up to the timeout for its node to become able to run it again. */
   record After(Duration timeout) implements DataPolicy {}
@@ -70,21 +70,22 @@ public sealed interface DataPolicy {
 
   /** Whether other programs may write to the service's volumes while its tasks run. */
   static boolean allowsSharing(ServiceSpec spec) {
-    return spec.label(SHARE_LABEL).filter("true"::equals).isPresent() || of(spec) instanceof Freely;
+    return spec.label(SHARE_LABEL).filter("true"::equals).isPresent()
+        || of(spec) instanceof MoveFreely;
   }
 
-  /** Returns the default that the swarm's labels set. It is never {@link Freely}. */
+  /** Returns the default that the swarm's labels set. It is never {@link MoveFreely}. */
   static DataPolicy ofSwarm(@Nullable Map<String, String> labels) {
     return Optional.ofNullable(labels)
         .map(all -> all.get(LABEL))
         .flatMap(DataPolicy::parse)
-        .filter(policy -> !(policy instanceof Freely))
+        .filter(policy -> !(policy instanceof MoveFreely))
         .orElse(DEFAULT);
   }
 
   /** Validates a value as the swarm's default; returns the error, if any. */
   static Optional<String> validateDefault(String value) {
-    return parse(value).filter(policy -> !(policy instanceof Freely)).isPresent()
+    return parse(value).filter(policy -> !(policy instanceof MoveFreely)).isPresent()
         ? Optional.empty()
         : Optional.of(
             "%s: %s (expected: never, or a duration such as 90s, 10m or 24h)"
@@ -94,7 +95,7 @@ public sealed interface DataPolicy {
   static String labelValue(DataPolicy policy) {
     return switch (policy) {
       case Never _ -> "never";
-      case Freely _ -> "freely";
+      case MoveFreely _ -> "freely";
       case After(Duration wait) ->
           wait.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     };
@@ -137,7 +138,7 @@ public sealed interface DataPolicy {
     return switch (text) {
       case "0" -> Optional.of(new After(Duration.ZERO));
       case "never" -> Optional.of(new Never());
-      case "freely" -> Optional.of(new Freely());
+      case "freely" -> Optional.of(new MoveFreely());
       default -> GoDuration.parse(text).map(After::new);
     };
   }

@@ -28,7 +28,7 @@ public final class DualStack {
         .filter(pool -> !pool.hasIpv4Subnet())
         .findFirst()
         .map(pool -> Objects.requireNonNull(pool.subnet()))
-        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.first(subnet), totalOffset)))
+        .map(subnet -> IpBlock.text(IpBlock.plus(IpBlock.firstAddress(subnet), totalOffset)))
         .orElse("");
   }
 }

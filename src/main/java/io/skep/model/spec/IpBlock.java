@@ -9,7 +9,7 @@ public final class IpBlock {
   private IpBlock() {}
 
   /** Returns a block's first address; throws {@link IllegalArgumentException} if invalid. */
-  public static byte[] first(String cidr) {
+  public static byte[] firstAddress(String cidr) {
     int slash = cidr.indexOf('/');
     byte[] address = InetAddress.ofLiteral(cidr.substring(0, slash)).getAddress();
     int hostBits = address.length * 8 - Integer.parseInt(cidr.substring(slash + 1));
@@ -23,8 +23,8 @@ public final class IpBlock {
       return false;
     }
     try {
-      byte[] first = first(one);
-      byte[] second = first(other);
+      byte[] first = firstAddress(one);
+      byte[] second = firstAddress(other);
       int hostBits = first.length * Byte.SIZE - Math.min(prefixLength(one), prefixLength(other));
       return first.length == second.length
           && new BigInteger(1, first)

@@ -14,7 +14,7 @@ public final class LastOutputLabel {
   }
 
   /** Whether a service's labels allow retaining the output. An invalid value does not. */
-  public static boolean allows(@Nullable Map<String, String> labels) {
+  public static boolean allowsStoring(@Nullable Map<String, String> labels) {
     return labels == null || labels.getOrDefault(LABEL, "on").equals("on");
   }
 }

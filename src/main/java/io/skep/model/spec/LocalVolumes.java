@@ -67,7 +67,7 @@ public final class LocalVolumes {
   public static List<String> allDataSources(TaskSpec spec) {
     List<String> all =
         new ArrayList<>(sources(spec, mount -> isLocal(mount) || isDataBindMount(mount)));
-    all.add(AnonymousVolumes.SOURCE);
+    all.add(AnonymousVolumes.PLACEHOLDER);
     return all;
   }
 

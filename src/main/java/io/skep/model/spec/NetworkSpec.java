@@ -42,7 +42,7 @@ public record NetworkSpec(
   }
 
   /** Whether this is an overlay. With any other driver, each node has a separate network. */
-  public boolean spansSwarm() {
+  public boolean usesOverlayDriver() {
     return "overlay".equals(driver);
   }
 
@@ -57,7 +57,7 @@ public record NetworkSpec(
   public NetworkSpec encryptedByDefault() {
     Map<String, String> all = new TreeMap<>(Immutable.sortedOrEmpty(options));
     all.putIfAbsent(ENCRYPTED_BY_DEFAULT.getKey(), ENCRYPTED_BY_DEFAULT.getValue());
-    return spansSwarm()
+    return usesOverlayDriver()
         ? new NetworkSpec(
             name,
             labels,
@@ -111,8 +111,8 @@ public record NetworkSpec(
         others.replaceAll((_, address) -> StrictAddresses.normalizeAddress(address));
       }
       return new IpamPool(
-          subnet == null ? null : StrictAddresses.normalizeBlock(subnet),
-          range == null ? null : StrictAddresses.normalizeBlock(range),
+          subnet == null ? null : StrictAddresses.normalizeCidr(subnet),
+          range == null ? null : StrictAddresses.normalizeCidr(range),
           gateway == null ? null : StrictAddresses.normalizeAddress(gateway),
           others);
     }
@@ -128,8 +128,8 @@ public record NetworkSpec(
         return this;
       }
       String from = range == null || range.isEmpty() ? subnet : range;
-      byte[] first = IpBlock.first(from);
-      boolean isBase = Arrays.equals(first, IpBlock.first(subnet));
+      byte[] first = IpBlock.firstAddress(from);
+      boolean isBase = Arrays.equals(first, IpBlock.firstAddress(subnet));
       String next = IpBlock.text(isBase ? IpBlock.plus(first, 1) : first);
       return new IpamPool(subnet, range, next, auxiliaryAddresses);
     }

@@ -48,14 +48,14 @@ public final class Schedule {
   }
 
   /** Whether the spec is a job with the label, valid or not. */
-  public static boolean isRequested(ServiceSpec spec) {
+  public static boolean isSetOn(ServiceSpec spec) {
     return spec.runsToCompletion() && spec.label(LABEL).isPresent();
   }
 
   /** Parses the labels by the current rules; empty if the schedule is missing or invalid. */
   public static Optional<Schedule> of(ServiceSpec spec) {
     try {
-      return isRequested(spec) ? Optional.of(read(spec)) : Optional.empty();
+      return isSetOn(spec) ? Optional.of(read(spec)) : Optional.empty();
     } catch (IllegalArgumentException | DateTimeException unreadable) {
       return Optional.empty();
     }
@@ -70,7 +70,7 @@ public final class Schedule {
 
   /** Validates the labels. A schedule that is never due is invalid. */
   public static Optional<SpecFault> validate(ServiceSpec spec) {
-    if (!isRequested(spec)) {
+    if (!isSetOn(spec)) {
       return SpecFaults.malformedIf(
           spec.label(LABEL).isPresent(),
           LABEL + " is for jobs (expected: --mode replicated-job or global-job)");
@@ -92,7 +92,7 @@ public final class Schedule {
             label + ": " + SpecFaults.quoted(spec.label(label).orElse("")) + " " + problem));
   }
 
-  public static boolean isSame(ServiceSpec one, ServiceSpec other) {
+  public static boolean hasSameLabels(ServiceSpec one, ServiceSpec other) {
     return one.label(LABEL).equals(other.label(LABEL))
         && one.label(ZONE_LABEL).equals(other.label(ZONE_LABEL));
   }
@@ -117,11 +117,11 @@ public final class Schedule {
             ? "as in Skep 0.2.0, which stored it, and unlike a new schedule"
             : "as in cron" + (isAmbiguous() ? ", and unlike Skep 0.2.0" : "");
     return expressions.stream()
-        .filter(each -> each.isAmbiguous() || each.matchesEitherDay())
+        .filter(each -> each.isAmbiguous() || each.matchesEitherDayField())
         .max(Comparator.comparing(CronExpression::isAmbiguous))
         .map(
             each ->
-                each.matchesEitherDay()
+                each.matchesEitherDayField()
                     ? "on its days of the month and also on its weekdays"
                     : "only on days that match both its days of the month and its weekdays")
         .map(days -> "schedule '%s' is due %s, %s".formatted(text(), days, rule));

@@ -101,12 +101,12 @@ public record ServiceSpec(
   /** Replaces the IDs of secrets and configs ("payloads"), given each one's ID and name. */
   public ServiceSpec withPayloadIds(
       BinaryOperator<String> mapSecret, BinaryOperator<String> mapConfig) {
-    return withContainer(container -> container.withPayloadIds(mapSecret, mapConfig));
+    return withContainer(container -> container.withSecretAndConfigIds(mapSecret, mapConfig));
   }
 
   public ServiceSpec withPayloads(
       UnaryOperator<SecretReference> mapSecret, UnaryOperator<ConfigReference> mapConfig) {
-    return withContainer(container -> container.withPayloads(mapSecret, mapConfig));
+    return withContainer(container -> container.mapSecretsAndConfigs(mapSecret, mapConfig));
   }
 
   /** Changes the container spec, if there is one. */

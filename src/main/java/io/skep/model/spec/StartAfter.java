@@ -15,7 +15,7 @@ public final class StartAfter {
 
   private StartAfter() {}
 
-  public static List<String> of(ServiceSpec spec) {
+  public static List<String> serviceNames(ServiceSpec spec) {
     return spec.label(LABEL).stream()
         .flatMap(value -> Stream.of(value.split(",", MAX_SERVICES)))
         .map(String::strip)
@@ -23,7 +23,7 @@ public final class StartAfter {
   }
 
   public static Optional<SpecFault> validate(ServiceSpec spec) {
-    return of(spec).stream()
+    return serviceNames(spec).stream()
         .filter(name -> !name.matches("[\\w-]{1,63}") || name.equals(spec.name()))
         .findFirst()
         .map(

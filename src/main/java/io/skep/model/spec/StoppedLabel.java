@@ -19,12 +19,12 @@ public final class StoppedLabel {
     return spec.withLabel(LABEL, VALUE);
   }
 
-  public static ServiceSpec started(ServiceSpec spec) {
+  public static ServiceSpec removeFrom(ServiceSpec spec) {
     return isStopped(spec) ? spec.withoutLabel(LABEL) : spec;
   }
 
   /** Whether an update stops or starts the service, and changes nothing else. */
   public static boolean isPureStopOrStart(ServiceSpec current, ServiceSpec next) {
-    return isStopped(current) != isStopped(next) && started(current).equals(started(next));
+    return isStopped(current) != isStopped(next) && removeFrom(current).equals(removeFrom(next));
   }
 }

@@ -17,8 +17,8 @@ public final class StrictAddresses {
   private static final Pattern IPV4_ADDRESS = Pattern.compile(IPV4);
   private static final Pattern EMBEDDED_IPV4 = Pattern.compile("(?<=:)" + IPV4 + "\\z");
   private static final Pattern GROUP = Pattern.compile("[0-9a-fA-F]{1,4}");
-  private static final Pattern BLOCK = Pattern.compile("([^/]+)/(0|[1-9][0-9]{0,2})");
-  private static final Pattern LAX_BLOCK = Pattern.compile("([^/]+)/\\+?0*([0-9]{1,3})");
+  private static final Pattern CIDR = Pattern.compile("([^/]+)/(0|[1-9][0-9]{0,2})");
+  private static final Pattern LAX_CIDR = Pattern.compile("([^/]+)/\\+?0*([0-9]{1,3})");
   private static final int GROUPS = 8;
 
   private StrictAddresses() {}
@@ -47,8 +47,8 @@ public final class StrictAddresses {
             : halves.length == 2 && groups.size() < GROUPS);
   }
 
-  public static boolean isBlock(String text) {
-    Matcher parts = BLOCK.matcher(text);
+  public static boolean isCidr(String text) {
+    Matcher parts = CIDR.matcher(text);
     return parts.matches()
         && isAddress(parts.group(1))
         && Integer.parseInt(parts.group(2)) <= (text.contains(":") ? 128 : 32);
@@ -62,9 +62,9 @@ public final class StrictAddresses {
   }
 
   /** Returns a stored CIDR block in strict notation; an empty string if it is not one. */
-  public static String normalizeBlock(String text) {
-    Matcher parts = LAX_BLOCK.matcher(text);
+  public static String normalizeCidr(String text) {
+    Matcher parts = LAX_CIDR.matcher(text);
     String block = parts.matches() ? normalizeAddress(parts.group(1)) + "/" + parts.group(2) : "";
-    return isBlock(block) ? block : "";
+    return isCidr(block) ? block : "";
   }
 }

@@ -34,7 +34,7 @@ public record TaskStatus(
   public static final String AWAITS_DATA = "waiting for its data: ";
 
   /** The error prefix while another container runs the same program on one of its volumes. */
-  public static final String AWAITS_WRITER = "waiting for the other writer ";
+  public static final String VOLUME_BUSY_PREFIX = "waiting for the other writer ";
 
   /** Part of the error by which nodes of 0.4.0 report that a volume was moved to another host. */
   private static final String DATA_MOVED = ", which has moved from this host to ";

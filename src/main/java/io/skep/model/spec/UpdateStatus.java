@@ -15,10 +15,11 @@ public record UpdateStatus(
   public static final String DEPLOYMENT_ROLLED_BACK = "deployment taken back";
 
   /** The rollback message of a Compose service that had completed, and so is not run again. */
-  public static final String HAD_COMPLETED = "deployment taken back; it had completed before";
+  public static final String DONE_BEFORE_ROLLBACK =
+      "deployment taken back; it had completed before";
 
   /** The rollback message of a Compose service that had failed; the next deployment starts it. */
-  public static final String HAD_FAILED = "deployment taken back; it had failed before";
+  public static final String FAILED_BEFORE_ROLLBACK = "deployment taken back; it had failed before";
 
   /** The message prefix of a rollback after canaries have failed. */
   public static final String CANARIES_ROLLED_BACK = "canaries taken back: ";

@@ -22,7 +22,7 @@ public record StackSpec(
   public static final String NAMESPACE = ServiceSpec.STACK_LABEL;
 
   /** The service label that holds the image name as written in the stack file. */
-  public static final String IMAGE = "com.docker.stack.image";
+  public static final String IMAGE_LABEL = "com.docker.stack.image";
 
   /** A boolean key in a Compose model: update even the images that a deploy would leave as is. */
   public static final String UPDATE_IMAGES = "x-skep-update-images";

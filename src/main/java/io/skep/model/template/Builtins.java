@@ -48,7 +48,7 @@ final class Builtins {
   private static List<Object> chargeFor(List<Object> arguments, ExpansionBudget budget) {
     for (Object argument : arguments) {
       if (argument instanceof String text) {
-        budget.charge(text);
+        budget.chargeText(text);
       }
     }
     return arguments;
@@ -77,7 +77,7 @@ final class Builtins {
       throw new TemplateException("wrong number of args for join: want at least 1 got 0");
     }
     String separator = text(arguments.getFirst());
-    budget.charge(separator);
+    budget.chargeText(separator);
     return concatenate(arguments.subList(1, arguments.size()), separator, budget);
   }
 
@@ -147,7 +147,7 @@ final class Builtins {
       throw new TemplateException("wrong number of args for printf: want at least 1 got 0");
     }
     String format = text(arguments.getFirst());
-    budget.charge(format);
+    budget.chargeText(format);
     StringBuilder out = new StringBuilder();
     int nextArgument = 1;
     for (int i = 0; i < format.length(); i++) {

@@ -39,7 +39,7 @@ final class ExpansionBudget {
     }
   }
 
-  void charge(String text) {
+  void chargeText(String text) {
     characters += text.length();
     if (characters > maxCharacters) {
       throw new TemplateException(
@@ -48,7 +48,7 @@ final class ExpansionBudget {
   }
 
   void append(StringBuilder out, String text) {
-    charge(text);
+    chargeText(text);
     out.append(text);
   }
 }

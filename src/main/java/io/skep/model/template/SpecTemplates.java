@@ -20,7 +20,7 @@ public final class SpecTemplates {
   private final ExpansionBudget budget = ExpansionBudget.forSpec();
 
   private SpecTemplates(TaskContext context) {
-    this.dot = context.dot();
+    this.dot = context.templateData();
   }
 
   /** Expands environment, mounts and hostname; a failure throws with Swarm's message. */

@@ -34,7 +34,7 @@ public record TaskContext(
           "1");
 
   /** Returns the root value of the templates, which Go calls "dot". */
-  public Struct dot() {
+  public Struct templateData() {
     Struct platform =
         Struct.of("struct { Architecture string; OS string }")
             .with("Architecture", architecture)

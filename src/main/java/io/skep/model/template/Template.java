@@ -71,10 +71,10 @@ public final class Template {
     List<String> texts = new ArrayList<>();
     for (Object argument : arguments) {
       texts.add(Builtins.text(argument));
-      budget.charge(texts.getLast());
+      budget.chargeText(texts.getLast());
     }
     String result = function.call(texts);
-    budget.charge(result);
+    budget.chargeText(result);
     return result;
   }
 
@@ -94,9 +94,9 @@ public final class Template {
     for (TemplateNode templateNode : body) {
       budget.chargeStep();
       switch (templateNode) {
-        case TemplateNode.Literal plain -> budget.append(out, plain.text());
-        case TemplateNode.Print show ->
-            budget.append(out, Builtins.text(evaluate(show.pipeline(), dot)));
+        case TemplateNode.Literal literal -> budget.append(out, literal.text());
+        case TemplateNode.Print print ->
+            budget.append(out, Builtins.text(evaluate(print.pipeline(), dot)));
         case TemplateNode.If branch ->
             run(
                 isTrue(evaluate(branch.condition(), dot)) ? branch.then() : branch.otherwise(),
@@ -199,7 +199,7 @@ public final class Template {
   private Object field(TemplateNode.Field field, Object from) {
     Object value = from;
     for (String name : field.names()) {
-      budget.charge(name);
+      budget.chargeText(name);
       switch (value) {
         case Struct struct -> {
           Object next = struct.fields().get(name);

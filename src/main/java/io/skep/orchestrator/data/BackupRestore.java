@@ -3,7 +3,7 @@ package io.skep.orchestrator.data;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.data.LastBackup;
 import io.skep.model.data.SlotUse;
@@ -158,7 +158,7 @@ public record BackupRestore(LocalData data, Service service) {
 
   private List<Long> slotsWithData(@Nullable Long requestedSlot) {
     return repairs().currentCopies(requestedSlot).stream()
-        .flatMap(record -> data.usersInNeed(record).stream())
+        .flatMap(record -> data.usersNeedingData(record).stream())
         .filter(user -> user.service().equals(service.name()) && user.slot() > 0)
         .map(SlotUse::slot)
         .filter(slot -> requestedSlot == null || slot.equals(requestedSlot))
@@ -170,14 +170,14 @@ public record BackupRestore(LocalData data, Service service) {
   private List<NodeId> candidateNodes(List<VolumeRecord> current) {
     return Stream.concat(
             current.stream().map(record -> data.currentNode(record.host())),
-            new MoveTargets(data.view()).byLoad().stream())
+            new MoveTargets(data.view()).byFewestTasks().stream())
         .filter(node -> data.view().node(node).isPresent())
         .distinct()
         .toList();
   }
 
   private boolean isReachable(VolumeRecord record) {
-    return record.state().needsProtection() && !record.state().isLost() && isOnLiveNode(record);
+    return record.state().mayHoldData() && !record.state().isLost() && isOnLiveNode(record);
   }
 
   private boolean isOnLiveNode(VolumeRecord record) {
@@ -190,7 +190,8 @@ public record BackupRestore(LocalData data, Service service) {
   /** Returns why the node cannot run the restore command and then the slot; empty if it can. */
   private String obstacle(long slot, NodeId node, Service job) {
     TaskSpec task = Objects.requireNonNull(job.spec().taskTemplate());
-    if (!Eligibility.meets(node, data.view().node(node).orElseThrow().value(), task.placement())) {
+    if (!Eligibility.meetsConstraints(
+        node, data.view().node(node).orElseThrow().value(), task.placement())) {
       return "it does not meet the constraints of " + job.name();
     }
     return planSwitch(slot, node, "planned")
@@ -211,7 +212,7 @@ public record BackupRestore(LocalData data, Service service) {
                 data.host(node).hostname(),
                 slotName(slot)));
     current.stream()
-        .filter(record -> record.state().needsProtection() && !record.state().isLost())
+        .filter(record -> record.state().mayHoldData() && !record.state().isLost())
         .forEach(
             record ->
                 effects.add(
@@ -246,16 +247,16 @@ public record BackupRestore(LocalData data, Service service) {
   public Optional<TaskId> findRestoreTask(Plan plan) {
     SwarmView view = data.view();
     long since =
-        data.of(service.name()).stream()
+        data.recordsOf(service.name()).stream()
             .filter(
                 record ->
-                    data.usersInNeed(record).stream()
+                    data.usersNeedingData(record).stream()
                         .anyMatch(user -> user.slotName().equals(plan.slot())))
             .mapToLong(VolumeRecord::currentSince)
             .max()
             .orElse(0);
     return view.tasksByService().keySet().stream()
-        .filter(OneOff::isOneOff)
+        .filter(OneOffNames::isOneOff)
         .flatMap(id -> view.tasksOf(id).stream())
         .filter(
             id -> {
@@ -263,7 +264,7 @@ public record BackupRestore(LocalData data, Service service) {
               Task task = entry.value();
               return entry.createdIndex() > since
                   && plan.slot().equals(task.serviceLabels().get(BackupLabels.RESTORES))
-                  && OneOff.ownerName(task.serviceName()).equals(plan.job().name())
+                  && OneOffNames.originName(task.serviceName()).equals(plan.job().name())
                   && Optional.ofNullable(task.nodeId())
                       .flatMap(view::node)
                       .filter(node -> !node.value().isDown())

@@ -18,10 +18,11 @@ import java.util.Optional;
  */
 public record CopyRemoval(LocalData data, VolumeRecord copy) {
   /** Returns a removal for each old copy of the service; of all services for an empty name. */
-  public static List<CopyRemoval> of(LocalData data, String service) {
-    return (service.isEmpty() ? data.all() : data.of(service))
+  public static List<CopyRemoval> candidates(LocalData data, String service) {
+    return (service.isEmpty() ? data.all() : data.recordsOf(service))
         .stream()
-            .filter(record -> data.currentUsers(record).isEmpty() || data.isOfRemovedHost(record))
+            .filter(
+                record -> data.currentUsers(record).isEmpty() || data.isGlobalOnLeftHost(record))
             .map(record -> new CopyRemoval(data, record))
             .toList();
   }
@@ -70,7 +71,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
       }
     }
     // A move relocates volumes to another node.
-    if (data.view().shared().moves().claimingMove(node, copy.name()).isPresent()) {
+    if (data.view().shared().moves().pendingMoveOf(node, copy.name()).isPresent()) {
       return Optional.of("it is part of a move");
     }
     return Optional.of("its node does not answer")

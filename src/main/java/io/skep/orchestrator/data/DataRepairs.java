@@ -44,16 +44,14 @@ public record DataRepairs(LocalData data, Service service) {
 
   /** Returns the copies with files that the slot has used but no longer uses, newest first. */
   public static List<VolumeRecord> olderCopies(LocalData data, String service, long slot) {
-    return data.of(service).stream()
+    return data.recordsOf(service).stream()
         .filter(
             record ->
-                record.state().needsProtection()
-                    && !record.state().isLost()
-                    && slot != SlotUse.GLOBAL)
+                record.state().mayHoldData() && !record.state().isLost() && slot != SlotUse.GLOBAL)
         .filter(
             record ->
                 users(record, service, slot)
-                    .anyMatch(user -> data.needsData(user) && !data.isCurrent(record, user)))
+                    .anyMatch(user -> data.needsData(user) && !data.isCurrentCopy(record, user)))
         .sorted(
             Comparator.comparingLong(VolumeRecord::currentSince)
                 .thenComparingLong(VolumeRecord::version)
@@ -68,10 +66,11 @@ public record DataRepairs(LocalData data, Service service) {
 
   /** Returns the current copies of the slot, or of all slots if it is null. */
   List<VolumeRecord> currentCopies(@Nullable Long slot) {
-    return data.of(service.name()).stream()
+    return data.recordsOf(service.name()).stream()
         .filter(
             record ->
-                users(record, service.name(), slot).anyMatch(data.usersInNeed(record)::contains))
+                users(record, service.name(), slot)
+                    .anyMatch(data.usersNeedingData(record)::contains))
         .toList();
   }
 
@@ -99,10 +98,10 @@ public record DataRepairs(LocalData data, Service service) {
         effects.add(
             "%s starts with an empty volume %s on %s%s. The one with its data %s."
                 .formatted(
-                    slotNames(data.usersInNeed(record)),
+                    slotNames(data.usersNeedingData(record)),
                     record.name(),
                     record.host().hostname(),
-                    data.usersInNeed(record).stream()
+                    data.usersNeedingData(record).stream()
                             .allMatch(user -> data.runnableTasks(record, user).findAny().isEmpty())
                         ? " when it next has a task"
                         : "",
@@ -111,7 +110,7 @@ public record DataRepairs(LocalData data, Service service) {
     }
     currentCopies(slot).stream()
         .filter(record -> record.state().isLost())
-        .flatMap(record -> data.usersInNeed(record).stream())
+        .flatMap(record -> data.usersNeedingData(record).stream())
         .flatMap(user -> olderCopies(data, user.service(), user.slot()).stream())
         .distinct()
         .forEach(
@@ -126,12 +125,12 @@ public record DataRepairs(LocalData data, Service service) {
     }
     List<Task> tasks = runnableTasks();
     for (Task task : tasks) {
-      SlotData.Home home = data.awaitedHome(task).orElse(null);
+      SlotData.Home home = data.awaitedDataNode(task).orElse(null);
       if (home != null
           && (slot == null || slot == task.slot())
           && tasks.stream()
               .noneMatch(other -> other.slot() == task.slot() && other.nodeId() != null)
-          && Moves.destination(data.view(), task).isEmpty()) {
+          && Moves.dataDestination(data.view(), task).isEmpty()) {
         events.add(new DataEvent.SlotReleased(service.name(), task.slot())); // may start elsewhere
         effects.add(
             "%s starts on any node that suits it, without its data on %s. Those stay there as an old copy."
@@ -150,7 +149,7 @@ public record DataRepairs(LocalData data, Service service) {
       return Plan.refused(service.name() + " still lacks its data; see skep why " + service.name());
     }
     List<String> effects = new ArrayList<>();
-    for (VolumeRecord record : data.of(service.name())) {
+    for (VolumeRecord record : data.recordsOf(service.name())) {
       users(record, service.name(), null)
           .filter(user -> data.hasUnresolvedLoss(record, user))
           .forEach(
@@ -177,7 +176,7 @@ public record DataRepairs(LocalData data, Service service) {
    */
   public Plan revertToCopy(@Nullable Long requestedSlot, @Nullable NodeId targetNode) {
     List<Long> slots =
-        data.of(service.name()).stream()
+        data.recordsOf(service.name()).stream()
             .flatMap(record -> users(record, service.name(), requestedSlot))
             .map(SlotUse::slot)
             .filter(it -> it != SlotUse.GLOBAL)
@@ -236,7 +235,7 @@ public record DataRepairs(LocalData data, Service service) {
     DataHost host = data.host(node);
     List<VolumeRecord> current = currentCopies(slot);
     List<SlotUse> currentUsers =
-        current.stream().flatMap(record -> data.usersInNeed(record).stream()).toList();
+        current.stream().flatMap(record -> data.usersNeedingData(record).stream()).toList();
     Map<String, VolumeRecord> latest = new TreeMap<>();
     (copies.isEmpty()
             ? current.stream().filter(it -> !data.currentNode(it.host()).equals(node)).toList()
@@ -251,7 +250,7 @@ public record DataRepairs(LocalData data, Service service) {
                 .filter(
                     user ->
                         (user.service().equals(service.name()) && user.slot() == slot)
-                            || currentUsers.stream().anyMatch(user::sameAs))
+                            || currentUsers.stream().anyMatch(user::isSameMount))
                 .forEach(
                     user ->
                         volumes.add(
@@ -294,8 +293,8 @@ public record DataRepairs(LocalData data, Service service) {
       NodeId node, List<DataEvent.Returned> volumes, List<VolumeRecord> current) {
     Moves moves = data.view().shared().moves();
     if (current.stream()
-            .anyMatch(it -> moves.claimingMove(data.currentNode(it.host()), it.name()).isPresent())
-        || volumes.stream().anyMatch(it -> moves.claimingMove(node, it.volume()).isPresent())) {
+            .anyMatch(it -> moves.pendingMoveOf(data.currentNode(it.host()), it.name()).isPresent())
+        || volumes.stream().anyMatch(it -> moves.pendingMoveOf(node, it.volume()).isPresent())) {
       return Optional.of("a move of its volumes is under way; see skep data ls");
     }
     if (volumes.stream().anyMatch(it -> !it.copy().equals(it.volume()))
@@ -318,7 +317,7 @@ public record DataRepairs(LocalData data, Service service) {
                               user ->
                                   data.needsData(user)
                                       || data.users().mayBeRedeployed(record, user)))
-              .filter(user -> volumes.stream().noneMatch(it -> it.user().sameAs(user)))
+              .filter(user -> volumes.stream().noneMatch(it -> it.user().isSameMount(user)))
               .findFirst();
       if (other.isPresent()) {
         return Optional.of(
@@ -337,7 +336,7 @@ public record DataRepairs(LocalData data, Service service) {
     return new MoveTargets(data.view())
         .refusal(
             node,
-            DataGroup.movers(data.view(), uses).stream()
+            DataGroup.movingSlots(data.view(), uses).stream()
                 .map(it -> new MoveTargets.MovingSlot(it.name(), it.group(), null))
                 .toList());
   }

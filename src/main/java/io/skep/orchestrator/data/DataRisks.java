@@ -75,7 +75,7 @@ public final class DataRisks {
     }
     LocalData data = new LocalData(view);
     String name = String.valueOf(next.name());
-    return data.filledVolumes(name, (_, _) -> true)
+    return data.nonEmptyVolumes(name, (_, _) -> true)
         .filter(
             record -> {
               NodeId id = data.currentNode(record.host());
@@ -83,7 +83,7 @@ public final class DataRisks {
                   .filter(
                       node ->
                           !node.value().isDrained()
-                              && Eligibility.meets(id, node.value(), placement))
+                              && Eligibility.meetsConstraints(id, node.value(), placement))
                   .isEmpty();
             })
         .map(
@@ -97,14 +97,14 @@ public final class DataRisks {
     return Optional.ofNullable(spec.taskTemplate()).map(TaskSpec::placement).orElse(null);
   }
 
-  public static List<String> warnings(SwarmView view, ServiceSpec spec) {
+  public static List<String> planWarnings(SwarmView view, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     if (wouldStartEmpty(view, spec)) {
       warnings.add(emptyStartWarning(view, String.valueOf(spec.name())));
     }
     LocalData data = new LocalData(view);
-    data.of(String.valueOf(spec.name())).stream()
-        .filter(record -> record.state().isLost() && !data.usersInNeed(record).isEmpty())
+    data.recordsOf(String.valueOf(spec.name())).stream()
+        .filter(record -> record.state().isLost() && !data.usersNeedingData(record).isEmpty())
         .forEach(
             record ->
                 warnings.add(
@@ -126,7 +126,7 @@ public final class DataRisks {
         && !spec.runsToCompletion()) {
       warnings.add(
           // With ONE_WRITER, a second task that writes to the volume waits for the first.
-          view.has(Default.ONE_WRITER)
+          view.hasAdopted(Default.ONE_WRITER)
                   && DataPolicy.isExplicitlyNever(spec, view.defaultDataPolicy())
               ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
                   .formatted(spec.name(), volumes.getFirst(), DataPolicy.LABEL)
@@ -142,7 +142,7 @@ public final class DataRisks {
     long replicas = spec.replicas().orElse(0L);
     Map<Long, SlotData> slots = new TreeMap<>(data.view().shared().homes().of(name));
     if (data.service(name).isPresent()
-        || DataPolicy.of(spec) instanceof DataPolicy.Freely
+        || DataPolicy.of(spec) instanceof DataPolicy.MoveFreely
         || LongStream.rangeClosed(1, replicas).allMatch(slots::containsKey)) {
       return List.of();
     }
@@ -164,7 +164,7 @@ public final class DataRisks {
   public static List<String> anonymousVolumeWarnings(
       SwarmView view, String service, @Nullable ServiceSpec next) {
     LocalData data = new LocalData(view);
-    return data.keptVolumes().nonEmptyVolumes(service).stream()
+    return data.retainedVolumes().nonEmptyVolumes(service).stream()
         .filter(record -> !isShadowed(record, data.service(service).orElseThrow().spec()))
         .filter(
             record ->
@@ -210,7 +210,7 @@ public final class DataRisks {
   public static Optional<String> emptyVolumeWarning(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     LocalData data = new LocalData(view);
-    if (task == null || DataPolicy.of(spec) instanceof DataPolicy.Freely) {
+    if (task == null || DataPolicy.of(spec) instanceof DataPolicy.MoveFreely) {
       return Optional.empty();
     }
     Map<Long, SlotData> slots = view.shared().homes().of(String.valueOf(spec.name()));
@@ -233,7 +233,7 @@ public final class DataRisks {
                         .anyMatch(
                             node ->
                                 !node.getKey().equals(data.currentNode(home))
-                                    && Eligibility.meets(
+                                    && Eligibility.meetsConstraints(
                                         node.getKey(), node.getValue().value(), task.placement())))
         .findFirst()
         .map(
@@ -246,12 +246,12 @@ public final class DataRisks {
   public static Optional<String> unusedCopyWarning(LocalData data, VolumeRecord record) {
     if (record.state() != CopyState.FILLED
         || !record.original().isEmpty() // Renamed by a move.
-        || data.usersInNeed(record).stream()
+        || data.usersNeedingData(record).stream()
             .anyMatch(user -> data.runnableTasks(record, user).findAny().isPresent())) {
       return Optional.empty();
     }
     return record.services().stream()
-        .flatMap(service -> data.users().filledVolumeInUse(service).stream())
+        .flatMap(service -> data.users().nonEmptyVolumeInUse(service).stream())
         .filter(current -> !current.equals(record))
         .findFirst()
         .map(
@@ -260,7 +260,7 @@ public final class DataRisks {
                     .formatted(
                         record.name(),
                         record.host().hostname(),
-                        data.usersInNeed(current).getFirst().slotName(),
+                        data.usersNeedingData(current).getFirst().slotName(),
                         current.host().hostname()));
   }
 
@@ -269,12 +269,12 @@ public final class DataRisks {
     TaskSpec task = spec.taskTemplate();
     Stream<String> anonymous =
         new LocalData(view)
-            .of(String.valueOf(spec.name())).stream()
+            .recordsOf(String.valueOf(spec.name())).stream()
                 .filter(_ -> AnonymousVolumes.areKept(spec.labels()))
                 .filter(
                     record ->
                         record.users().stream()
-                            .anyMatch(user -> user.source().equals(AnonymousVolumes.SOURCE)))
+                            .anyMatch(user -> user.source().equals(AnonymousVolumes.PLACEHOLDER)))
                 .map(VolumeRecord::mountedName);
     return Stream.concat(
             task == null ? Stream.empty() : LocalVolumes.writable(task).stream(), anonymous)

@@ -33,15 +33,16 @@ import java.util.TreeMap;
  *
  * @param leaderSince when this leader was elected; a wait that expired before then starts again
  */
-public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, Instant now) {
+public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSince, Instant now) {
   /** Returns the volume records by node, for the nodes that can be queried about them. */
   public static Map<NodeId, List<VolumeRecord>> byNode(SwarmView view) {
-    LocalData data = new LocalData(view);
+    LocalData localData = new LocalData(view);
     Map<NodeId, List<VolumeRecord>> all = new TreeMap<>();
-    data.all()
+    localData
+        .all()
         .forEach(
             record ->
-                all.computeIfAbsent(data.currentNode(record.host()), _ -> new ArrayList<>())
+                all.computeIfAbsent(localData.currentNode(record.host()), _ -> new ArrayList<>())
                     .add(record));
     for (Versioned<Move> move : view.shared().moves().underWay().values()) {
       move.value()
@@ -49,7 +50,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
           .parts()
           .forEach(part -> all.putIfAbsent(part.to().id(), new ArrayList<>()));
     }
-    new ExpectedVolumes(data)
+    new ExpectedVolumes(localData)
         .unrecorded()
         .keySet()
         .forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
@@ -68,14 +69,15 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
   /** Returns at most one event per volume. Skips records that have changed since the query. */
   public List<DataEvent> eventsFor(
       List<VolumeRecord> queriedRecords, List<VolumeFinding> findings) {
-    if (!data.view().allows(Feature.VOLUME_RECORDS) || data.view().node(node).isEmpty()) {
+    if (!localData.view().supports(Feature.VOLUME_RECORDS)
+        || localData.view().node(node).isEmpty()) {
       return List.of();
     }
     Set<VolumeRecord> known = Set.copyOf(queriedRecords);
     return findings.stream()
         .flatMap(
             finding ->
-                data
+                localData
                     .find(node, finding.name())
                     .filter(known::contains)
                     .flatMap(record -> eventFor(record, finding))
@@ -84,10 +86,10 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
   }
 
   private Optional<DataEvent> eventFor(VolumeRecord record, VolumeFinding finding) {
-    Target target = Target.of(record, data.host(node));
+    Target target = Target.of(record, localData.host(node));
     // Ignore volumes that are being moved, unless one is lost: its tasks wait for that event.
-    if (data.view().shared().moves().claimingMove(node, record.name()).isPresent()
-        && (!finding.state().isLost() || data.usersInNeed(record).isEmpty())) {
+    if (localData.view().shared().moves().pendingMoveOf(node, record.name()).isPresent()
+        && (!finding.state().isLost() || localData.usersNeedingData(record).isEmpty())) {
       return Optional.empty();
     }
     if (!finding.secondWriters().equals(record.content().secondWriters())) {
@@ -103,7 +105,7 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
       return Optional.of(new DataEvent.VolumeLost(target, finding.state(), finding.movedTo()));
     }
     // Abandon the data at the deadline, unless a container uses the volume and will refill it.
-    return abandonDeadline(data, record, leaderSince)
+    return startsEmptyAt(localData, record, leaderSince)
         .filter(due -> !now.isBefore(due) && !finding.inUse())
         .map(_ -> new DataEvent.VolumeGivenUp(target, false));
   }
@@ -118,14 +120,14 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
         state != record.state()
             || !id.equals(finding.id())
             || !record.host().id().equals(node)
-            || data.usersInNeed(record).stream().anyMatch(this::isInherited);
+            || localData.usersNeedingData(record).stream().anyMatch(this::isFromOldService);
     return hasChanged
         ? Optional.of(
             new DataEvent.VolumeSeen(
                 target,
                 finding.id(),
                 state,
-                !id.isEmpty() && !id.equals(finding.id()) && record.state().needsProtection()))
+                !id.isEmpty() && !id.equals(finding.id()) && record.state().mayHoldData()))
         : Optional.empty();
   }
 
@@ -143,23 +145,26 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
         finding.state().isDeleted()
             || !finding.state().isLost()
             || (finding.state() == CopyState.MISSING && wasNeverSeen);
-    boolean isReported =
+    boolean isKnownLoss =
         record.state().isDeleted()
             && record.users().stream()
                 // LEFT means that the slot has started on another node, without this volume.
-                .anyMatch(user -> data.isCurrent(record, user) || user.loss() == SlotUse.Loss.LEFT);
+                .anyMatch(
+                    user ->
+                        localData.isCurrentCopy(record, user) || user.loss() == SlotUse.Loss.LEFT);
     return isDeleted
-        && !isReported
+        && !isKnownLoss
         && !finding.inUse()
-        && data.usersInNeed(record).stream()
+        && localData.usersNeedingData(record).stream()
             .allMatch(
-                user -> isInherited(user) && !user.serviceId().equals(LocalData.UNKNOWN_SERVICE))
-        && record.users().stream().noneMatch(user -> data.hasUnresolvedLoss(record, user));
+                user ->
+                    isFromOldService(user) && !user.serviceId().equals(LocalData.UNKNOWN_SERVICE))
+        && record.users().stream().noneMatch(user -> localData.hasUnresolvedLoss(record, user));
   }
 
   /** Whether the service that last used the volume was removed, or re-created with a new ID. */
-  private boolean isInherited(SlotUse user) {
-    return data.view().serviceNamed(user.service()).filter(user.serviceId()::equals).isEmpty();
+  private boolean isFromOldService(SlotUse user) {
+    return localData.view().serviceNamed(user.service()).filter(user.serviceId()::equals).isEmpty();
   }
 
   /**
@@ -167,25 +172,25 @@ public record RecordUpdates(LocalData data, NodeId node, Instant leaderSince, In
    * with an empty one; empty if never. A missing disk may come back, so tasks wait for it as for a
    * node that is down. They wait for a deleted volume only if there is an older copy to revert to.
    */
-  public static Optional<Instant> abandonDeadline(
-      LocalData data, VolumeRecord record, Instant leaderSince) {
+  public static Optional<Instant> startsEmptyAt(
+      LocalData localData, VolumeRecord record, Instant leaderSince) {
     if (!record.state().isLost() || record.state() == CopyState.MOVED) {
       return Optional.empty();
     }
-    List<SlotUse> users = data.usersInNeed(record);
+    List<SlotUse> users = localData.usersNeedingData(record);
     Duration maxWait = Duration.ZERO;
     for (SlotUse user : users) {
-      if (!(data.policy(user) instanceof DataPolicy.After(Duration wait))) {
+      if (!(localData.policy(user) instanceof DataPolicy.After(Duration wait))) {
         return Optional.empty();
       }
       boolean isUnrecoverable =
           record.state().isDeleted()
-              && DataRepairs.olderCopies(data, user.service(), user.slot()).isEmpty();
+              && DataRepairs.olderCopies(localData, user.service(), user.slot()).isEmpty();
       maxWait = isUnrecoverable || wait.compareTo(maxWait) < 0 ? maxWait : wait;
     }
     Duration wait = maxWait;
     return users.stream()
-        .flatMap(user -> data.runnableTasks(record, user))
+        .flatMap(user -> localData.runnableTasks(record, user))
         .filter(task -> task.status().hasMissingData())
         .map(Task::createdAt)
         .min(Comparator.naturalOrder())

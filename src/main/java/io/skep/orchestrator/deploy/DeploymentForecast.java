@@ -18,7 +18,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.LeftData;
 import io.skep.model.Meta;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Rejection;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
@@ -28,7 +28,7 @@ import io.skep.model.spec.ServiceSpec;
 import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.container.LogDriver;
 import io.skep.model.spec.container.VolumeOptions;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.orchestrator.DryRunSwarm;
 import io.skep.orchestrator.Forecast;
 import io.skep.orchestrator.ForecastBudget;
@@ -60,7 +60,7 @@ public final class DeploymentForecast {
 
   private final DeploymentStarted started;
   private final Meta requestMeta;
-  private final ForecastBudget effort;
+  private final ForecastBudget budget;
   private final Map<String, List<Forecast.Action>> moves = new HashMap<>();
   private final Map<String, List<Task>> unplaced = new TreeMap<>();
   private final List<String> refusals = new ArrayList<>();
@@ -73,23 +73,23 @@ public final class DeploymentForecast {
    * that would find no node. The deployment must not start if there are any refusals.
    */
   public record Outcome(
-      Map<String, List<Forecast.Action>> moves,
+      Map<String, List<Forecast.Action>> taskActions,
       Map<String, List<Task>> unplaced,
       List<String> refusals,
-      boolean complete) {}
+      boolean ranToEnd) {}
 
   private DeploymentForecast(
-      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget effort) {
+      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget budget) {
     this.view = view;
     this.started = started;
     this.requestMeta = requestMeta;
-    this.effort = effort;
+    this.budget = budget;
     this.now = requestMeta.time();
   }
 
   public static Outcome of(
-      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget effort) {
-    DeploymentForecast forecast = new DeploymentForecast(view, started, requestMeta, effort);
+      SwarmView view, DeploymentStarted started, Meta requestMeta, ForecastBudget budget) {
+    DeploymentForecast forecast = new DeploymentForecast(view, started, requestMeta, budget);
     boolean complete = forecast.begin() && forecast.run();
     if (!started.spec().allowPending()) {
       forecast.unplaced.forEach(
@@ -103,12 +103,12 @@ public final class DeploymentForecast {
                           missingDrivers(waiting.getFirst())
                               + remedy(waiting.getFirst().status().err()),
                           new LocalData(view)
-                              .awaitedHome(waiting.getFirst())
+                              .awaitedDataNode(waiting.getFirst())
                               .map(
-                                  home ->
+                                  dataNode ->
                                       forecast.keepDataAdvice(
                                               waiting.getFirst().slotName(),
-                                              new LocalData(view).currentNode(home))
+                                              new LocalData(view).currentNode(dataNode))
                                           + "; if the data are lost, follow it with: skep data start-empty "
                                           + waiting.getFirst().slotName())
                               .orElse(""))));
@@ -120,29 +120,29 @@ public final class DeploymentForecast {
   /** Refuses a start or restart if a slot would lose its data, unless its data policy allows it. */
   private void requireData(ServiceStep step) {
     if ((step.startsService() || started.spec().operation() != null)
-        && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.Freely)) {
+        && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.MoveFreely)) {
       moves.getOrDefault(step.name(), List.of()).stream()
-          .filter(move -> !move.leftBehind().isEmpty())
-          .forEach(move -> refusals.add(missingDataRefusal(step, move)));
+          .filter(action -> !action.volumesLeftBehind().isEmpty())
+          .forEach(action -> refusals.add(missingDataRefusal(step, action)));
     }
   }
 
-  private String missingDataRefusal(ServiceStep step, Forecast.Action move) {
-    String slot = step.name() + "." + move.slot();
+  private String missingDataRefusal(ServiceStep step, Forecast.Action action) {
+    String slot = step.name() + "." + action.slot();
     return "%s: it %s%s%s"
         .formatted(
             slot,
-            LeftData.describe(move.leftBehind()),
-            keepDataAdvice(slot, move.leftBehind().getFirst().node()),
+            LeftData.describe(action.volumesLeftBehind()),
+            keepDataAdvice(slot, action.volumesLeftBehind().getFirst().node()),
             step.startsService()
                 ? "; to start it anyway, after the waiting time that it may have for its data, run 'docker service update -d --label-rm %s %s'"
                     .formatted(StoppedLabel.LABEL, step.name())
                 : "");
   }
 
-  private String keepDataAdvice(String slot, NodeId home) {
+  private String keepDataAdvice(String slot, NodeId dataNode) {
     return "; make that node available"
-        + (view.node(home).filter(node -> node.value().isReady()).isPresent()
+        + (view.node(dataNode).filter(node -> node.value().isReady()).isPresent()
             ? ", or run 'skep data move " + slot + "'"
             : "");
   }
@@ -177,7 +177,7 @@ public final class DeploymentForecast {
   private boolean begin() {
     // Drop the tasks of removed services and stopping tasks, which will soon free their resources.
     view.tasksByService().keySet().stream()
-        .filter(id -> view.service(OneOff.owner(id)).isEmpty())
+        .filter(id -> view.service(OneOffNames.originService(id)).isEmpty())
         .toList()
         .forEach(id -> dropTasks(view.tasksOf(id), new ArrayList<>(), requestMeta));
     dropLingeringTasks(requestMeta);
@@ -186,7 +186,7 @@ public final class DeploymentForecast {
       Optional.ofNullable(step.to())
           .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.clampReplicas(to.spec())));
     }
-    LimitRules.checkTogether(effort.limits(), view, specs)
+    LimitRules.checkSwarmTotals(budget.limits(), view, specs)
         .ifPresent(why -> refusals.add(why.message()));
     // Allow pending tasks, so as to find them all. Skip container steps, which need real nodes.
     DeploymentStarted lenient =
@@ -194,14 +194,14 @@ public final class DeploymentForecast {
             started.spec().withPendingAllowed(),
             started.labels(),
             started.changes().withContainers(List.of(), List.of()));
-    send(new DeploymentOrder.ToDeployment(new StartDeployment(lenient)), requestMeta)
+    send(new DeploymentAction.ToDeployment(new StartDeployment(lenient)), requestMeta)
         .ifPresent(why -> refusals.add(why.message()));
     return refusals.isEmpty();
   }
 
   private boolean run() {
-    DeploymentPlanner planner = new DeploymentPlanner(effort.limits());
-    while (effort.shouldContinue().getAsBoolean() && settle() && refusals.isEmpty()) {
+    DeploymentPlanner planner = new DeploymentPlanner(budget.limits());
+    while (budget.shouldContinue().getAsBoolean() && simulateUntilStable() && refusals.isEmpty()) {
       Plan plan = planner.plan(view, SIMULATION_ID, now);
       Instant wake = plan.wakeAt();
       if (!plan.commands().isEmpty()) {
@@ -217,18 +217,19 @@ public final class DeploymentForecast {
 
   private void execute(PlannedCommand.OfDeployment planned) {
     Meta meta = new Meta(now, requestMeta.principal(), planned.recordedCause());
-    switch (planned.order()) {
-      case DeploymentOrder.ToDeployment(DeploymentCommand command) -> recordProgress(command, meta);
-      case DeploymentOrder order ->
+    switch (planned.command()) {
+      case DeploymentAction.ToDeployment(DeploymentCommand command) ->
+          recordProgress(command, meta);
+      case DeploymentAction order ->
           send(order, planned.meta(meta))
               .flatMap(why -> order.onRejection(why, false))
               .ifPresent(command -> recordProgress(command, meta));
     }
-    if (planned.order() instanceof DeploymentOrder.ToService to
+    if (planned.command() instanceof DeploymentAction.ToService to
         && to.command() instanceof RemoveService) {
-      dropTasks(view.tasksOf(to.id()), movesOf(to.name()), meta);
+      dropTasks(view.tasksOf(to.id()), actionsOf(to.name()), meta);
     }
-    if (planned.order() instanceof DeploymentOrder.ToService) {
+    if (planned.command() instanceof DeploymentAction.ToService) {
       dropLingeringTasks(meta);
     }
   }
@@ -242,19 +243,19 @@ public final class DeploymentForecast {
       List<Task> waiting =
           view.serviceNamed(step.object()).stream()
               .flatMap(this::tasksOf)
-              .filter(Task::lacksNode)
+              .filter(Task::failedToSchedule)
               .toList();
       if (!waiting.isEmpty()) {
         unplaced.put(step.object(), waiting);
       }
     }
-    var _ = send(new DeploymentOrder.ToDeployment(command), meta);
+    var _ = send(new DeploymentAction.ToDeployment(command), meta);
   }
 
-  private Optional<Rejection> send(DeploymentOrder order, Meta meta) {
-    OrderSimulator.Result result = OrderSimulator.simulate(view, SIMULATION_ID, order, meta);
+  private Optional<Rejection> send(DeploymentAction order, Meta meta) {
+    ActionSimulator.Result result = ActionSimulator.simulate(view, SIMULATION_ID, order, meta);
     view = result.view();
-    return Optional.ofNullable(result.refusal());
+    return Optional.ofNullable(result.rejection());
   }
 
   private Stream<Task> tasksOf(ServiceId id) {
@@ -269,7 +270,7 @@ public final class DeploymentForecast {
             .filter(
                 id -> {
                   Task task = view.task(id).orElseThrow().value();
-                  return !task.isRunnable() || OneOff.isOneOff(task.serviceId());
+                  return !task.isRunnable() || OneOffNames.isOneOff(task.serviceId());
                 })
             .toList();
     dropTasks(ending, new ArrayList<>(), meta);
@@ -295,7 +296,7 @@ public final class DeploymentForecast {
     view = swarm.view();
   }
 
-  private List<Forecast.Action> movesOf(String service) {
+  private List<Forecast.Action> actionsOf(String service) {
     return moves.computeIfAbsent(service, _ -> new ArrayList<>());
   }
 
@@ -303,20 +304,20 @@ public final class DeploymentForecast {
    * Simulates the services that the deployment waits for until no task starts or stops any more;
    * returns false if that takes too long. Loops because one service may free capacity for another.
    */
-  private boolean settle() {
+  private boolean simulateUntilStable() {
     view = new VolumeSteps(view, started.changes()).assumeCreated(requestMeta);
-    Rollout rollout = Rollout.of(view, SIMULATION_ID, now, effort.limits());
+    Rollout rollout = Rollout.of(view, SIMULATION_ID, now, budget.limits());
     List<ServiceStep> watched =
         rollout.changes().services().stream()
             .filter(
                 step ->
                     !rollout.isFinished(step.name())
-                        && rollout.isRelevant(step)
+                        && rollout.isChangedOrAwaited(step)
                         && rollout.service(step).isPresent()
                         && rollout.command(step).isEmpty())
             .toList();
-    for (boolean hasMoved = true; hasMoved; ) {
-      hasMoved = false;
+    for (boolean hasChanged = true; hasChanged; ) {
+      hasChanged = false;
       for (ServiceStep step : watched) {
         Forecast.Outcome outcome =
             Forecast.ofRollout(
@@ -324,9 +325,9 @@ public final class DeploymentForecast {
                 step.id(),
                 now,
                 () -> new TaskId("trial%010d".formatted(++taskCount)),
-                effort);
-        movesOf(step.name()).addAll(outcome.actions());
-        hasMoved |= !outcome.actions().isEmpty();
+                budget);
+        actionsOf(step.name()).addAll(outcome.actions());
+        hasChanged |= !outcome.actions().isEmpty();
         view = outcome.finalView();
         now = now.plus(outcome.duration());
         if (!outcome.converged()) {
@@ -342,7 +343,7 @@ public final class DeploymentForecast {
   private void requireCanariesPlaced(ServiceStep step) {
     Service service = view.service(step.id()).orElseThrow().value();
     tasksOf(step.id())
-        .filter(task -> service.isCanary(task.revision()) && task.lacksNode())
+        .filter(task -> service.isCanary(task.revision()) && task.failedToSchedule())
         .findFirst()
         .ifPresent(
             task ->

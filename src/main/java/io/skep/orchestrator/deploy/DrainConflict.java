@@ -29,7 +29,8 @@ public record DrainConflict(DeploymentId id, String stack, List<String> services
                       .filter(
                           step ->
                               step.specs()
-                                  .anyMatch(spec -> DrainDataRule.leavesData(view, spec, node)))
+                                  .anyMatch(
+                                      spec -> DrainDataRule.leavesDataBehind(view, spec, node)))
                       .map(ServiceStep::name)
                       .toList());
             })

@@ -36,7 +36,7 @@ public final class ExclusiveResources {
   }
 
   /** Returns the storage that the giver stops writing to and the taker starts writing to. */
-  public static Set<String> passedStorage(ServiceStep giver, ServiceStep taker) {
+  public static Set<String> handedOverStorage(ServiceStep giver, ServiceStep taker) {
     return passed(giver, taker, spec -> writableStorage(spec.taskTemplate()));
   }
 
@@ -55,7 +55,7 @@ public final class ExclusiveResources {
 
   /** Whether a task of the giver may still write to passed storage, even on a node that is down. */
   static boolean stillWrites(SwarmView view, ServiceStep giver, ServiceStep taker) {
-    Set<String> passed = passedStorage(giver, taker);
+    Set<String> passed = handedOverStorage(giver, taker);
     return !passed.isEmpty()
         && view.tasksOf(giver.id()).stream()
             .map(id -> view.task(id).orElseThrow().value())

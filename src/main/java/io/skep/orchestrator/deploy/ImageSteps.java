@@ -35,7 +35,7 @@ public final class ImageSteps {
                       .computeIfAbsent(image, _ -> new ArrayList<>())
                       .addAll(
                           Forecast.Action.startNodes(
-                              forecast.moves().getOrDefault(step.name(), List.of()))));
+                              forecast.taskActions().getOrDefault(step.name(), List.of()))));
     }
     // A service whose target spec (step.to) mounts one of these images needs it on its nodes too.
     for (ServiceStep step : started.changes().services()) {
@@ -46,7 +46,7 @@ public final class ImageSteps {
                 .anyMatch(mount -> mount.isImage() && image.tag().equals(mount.source()))) {
               imageNodes.addAll(
                   Forecast.Action.startNodes(
-                      forecast.moves().getOrDefault(step.name(), List.of())));
+                      forecast.taskActions().getOrDefault(step.name(), List.of())));
             }
           });
     }

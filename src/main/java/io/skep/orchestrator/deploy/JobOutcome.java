@@ -43,7 +43,7 @@ public final class JobOutcome {
         done.stream().map(task -> requireNonNull(task.nodeId())).collect(Collectors.toSet());
     return !done.isEmpty()
         && tasks.stream()
-            .filter(task -> task.isRunnable() || task.outcome().countsAsRun())
+            .filter(task -> task.isRunnable() || task.outcome().countsAsJobRun())
             .filter(
                 task -> task.outcome() != TaskOutcome.INTERRUPTED || isNodeAvailable(view, task))
             .allMatch(task -> nodes.contains(task.nodeId()));

@@ -3,7 +3,7 @@ package io.skep.orchestrator.deploy;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.task.Task;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.state.SwarmView;
@@ -22,7 +22,10 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
     Set<ServiceId> own =
         changes.services().stream().map(ServiceStep::id).collect(Collectors.toSet());
     return view.tasksByService().keySet().stream()
-        .filter(id -> own.contains(OneOff.owner(id)) || view.service(OneOff.owner(id)).isEmpty())
+        .filter(
+            id ->
+                own.contains(OneOffNames.originService(id))
+                    || view.service(OneOffNames.originService(id)).isEmpty())
         .flatMap(id -> view.tasksOf(id).stream())
         .filter(
             id ->
@@ -39,9 +42,9 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
         ? List.of()
         : all()
             .map(this::task)
-            .filter(task -> !OneOff.owner(task.serviceId()).equals(step.id()))
+            .filter(task -> !OneOffNames.originService(task.serviceId()).equals(step.id()))
             .filter(task -> releasedStorage(task).anyMatch(acquired::contains))
-            .map(task -> OneOff.ownerName(task.serviceName()))
+            .map(task -> OneOffNames.originName(task.serviceName()))
             .distinct()
             .sorted()
             .toList();
@@ -55,7 +58,7 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
     return ExclusiveResources.writableStorage(task.spec())
         .filter(
             storage ->
-                view.service(OneOff.owner(task.serviceId())).stream()
+                view.service(OneOffNames.originService(task.serviceId())).stream()
                     .flatMap(
                         service ->
                             ExclusiveResources.writableStorage(

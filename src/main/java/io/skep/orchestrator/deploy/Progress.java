@@ -31,7 +31,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
   }
 
   /** Whether the deployment is waiting for this service's own tasks. */
-  public boolean isBusy() {
+  public boolean awaitsOwnTasks() {
     return stage == Stage.ROLLING_OUT
         || stage == Stage.ROLLING_BACK
         || (stage == Stage.UNCHANGED && !detail.isEmpty());
@@ -70,7 +70,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
       return new Progress(
           step,
           Stage.DONE,
-          to != null && !step.stopsService() && Schedule.isRequested(to.spec())
+          to != null && !step.stopsService() && Schedule.isSetOn(to.spec())
               ? "scheduled; 'skep why " + step.name() + "' shows how its runs end"
               : "");
     }
@@ -82,13 +82,13 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
 
   private static Progress fromRollout(Rollout rollout, ServiceStep step) {
     ServiceStep current = rollout.changes().service(step.name()).orElseThrow();
-    if (!rollout.isRelevant(current)) {
+    if (!rollout.isChangedOrAwaited(current)) {
       return new Progress(step, Stage.UNCHANGED, "");
     }
     Stage stage =
         !current.changesService()
             ? Stage.UNCHANGED
-            : rollout.source().rollback() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
+            : rollout.cause().rollback() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
     List<Readiness> volumes =
         new VolumeSteps(rollout.view(), rollout.changes())
             .pending(rollout.deployment(), rollout.now());
@@ -100,7 +100,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
       boolean isOnlyNode = rollout.view().nodes().size() == 1;
       return new Progress(step, Stage.WAITING, isOnlyNode ? "" : "for images to reach their nodes");
     }
-    List<ContainerStep> stopping = new TakeOverSteps(rollout).pending(TakeOverSteps.Phase.STOP);
+    List<ContainerStep> stopping = new ComposeTakeover(rollout).pending(ComposeTakeover.Phase.STOP);
     if (current.changesService() && !stopping.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for the Compose project to stop");
     }

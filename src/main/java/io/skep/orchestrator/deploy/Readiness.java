@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
  * The state of a service since a deployment changed it, which decides how the deployment goes on.
  *
  * @param detail a message for users
- * @param cause the log index of the event that best explains the state
+ * @param causeIndex the log index of the event that best explains the state
  * @param wakeAt when the state may change without an event; null if it cannot
  */
-public record Readiness(State state, String detail, long cause, @Nullable Instant wakeAt) {
+public record Readiness(State state, String detail, long causeIndex, @Nullable Instant wakeAt) {
   public enum State {
     /** Some tasks are still starting, so other services that need them may fail meanwhile. */
     STARTING,

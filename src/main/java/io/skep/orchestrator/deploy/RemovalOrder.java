@@ -20,7 +20,7 @@ record RemovalOrder(Rollout rollout) {
   private static final Duration STOP_MARGIN = Duration.ofSeconds(30);
 
   /** Returns the unfinished removals of the services that depend on the step's service. */
-  Stream<ServiceStep> pendingClients(ServiceStep step) {
+  Stream<ServiceStep> pendingDependents(ServiceStep step) {
     return rollout.changes().services().stream()
         .filter(other -> precedes(other, step) && !rollout.isFinished(other.name()));
   }
@@ -39,18 +39,15 @@ record RemovalOrder(Rollout rollout) {
         .map(
             deadline ->
                 new Readiness(
-                    Readiness.State.STARTING,
-                    "its tasks stop",
-                    rollout.directionIndex(),
-                    deadline));
+                    Readiness.State.STARTING, "its tasks stop", rollout.causeIndex(), deadline));
   }
 
   /** Whether {@code dependent} goes first. A removal step depends on those of its dependents. */
-  private static boolean precedes(ServiceStep client, ServiceStep server) {
-    return client.action() == ServiceStep.Action.REMOVE
-        && server.action() == ServiceStep.Action.REMOVE
-        && server.dependsOn(client.name())
-        && server.specs().anyMatch(ComposeService::isOfComposeFile);
+  private static boolean precedes(ServiceStep dependent, ServiceStep dependency) {
+    return dependent.action() == ServiceStep.Action.REMOVE
+        && dependency.action() == ServiceStep.Action.REMOVE
+        && dependency.dependsOn(dependent.name())
+        && dependency.specs().anyMatch(ComposeService::isOfComposeFile);
   }
 
   static Duration gracePeriod(Task task) {

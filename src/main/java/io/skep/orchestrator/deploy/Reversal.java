@@ -141,12 +141,12 @@ public final class Reversal {
     ServiceSpec spec =
         AnonymousVolumes.carryOverLabel(
             ServiceUndo.of(current.spec(), to.spec(), from.spec()).spec(), current.spec());
-    boolean hasNewLogin =
+    boolean hasNewAuth =
         !Objects.equals(current.registryAuth(), from.registryAuth())
             && sameRegistry(spec, current.spec());
     return new Version(
         spec,
-        hasNewLogin || !sameRegistry(spec, to.spec()) ? current.registryAuth() : to.registryAuth(),
+        hasNewAuth || !sameRegistry(spec, to.spec()) ? current.registryAuth() : to.registryAuth(),
         to.revision());
   }
 

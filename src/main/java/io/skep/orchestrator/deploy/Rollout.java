@@ -14,7 +14,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceCommand;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceDecider;
 import io.skep.model.Decision;
@@ -34,7 +34,7 @@ import io.skep.model.stack.Dependency;
 import io.skep.orchestrator.UnstoppedTasks;
 import io.skep.state.Deployments;
 import io.skep.state.Deployments.Applied;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.time.Instant;
@@ -54,13 +54,13 @@ import java.util.stream.Stream;
  * Evaluates a stack deployment in progress against one view (snapshot) of the swarm: which command
  * each service's step needs, which other services it must wait for, and whether it is ready.
  *
- * @param source the deployment's ID, and whether it is rolling back
+ * @param cause the deployment's ID, and whether it is rolling back
  * @param changes the deployment's changes, or their inverse if it has failed
  * @param rolledOut caches {@link ServiceWatch#isRolledOut}, which every dependent service needs
  */
 public record Rollout(
     SwarmView view,
-    DeploymentCause source,
+    DeploymentCause cause,
     Deployment deployment,
     StackChanges changes,
     Instant now,
@@ -93,15 +93,15 @@ public record Rollout(
 
   /** Whether the step for this object has finished in the current direction (forward or back). */
   boolean isFinished(String object) {
-    return deployment.finishedStep(object, source.rollback()).isPresent();
+    return deployment.finishedStep(object, cause.rollback()).isPresent();
   }
 
   /** Whether the step changes its service, or a changed service needs it healthy or completed. */
-  public boolean isRelevant(ServiceStep step) {
-    return step.changesService() || isAwaited(step);
+  public boolean isChangedOrAwaited(ServiceStep step) {
+    return step.changesService() || hasWaitingDependents(step);
   }
 
-  boolean isAwaited(ServiceStep step) {
+  boolean hasWaitingDependents(ServiceStep step) {
     return changes.services().stream()
         .filter(ServiceStep::changesService)
         .flatMap(other -> other.dependencies().stream())
@@ -116,7 +116,7 @@ public record Rollout(
   }
 
   private Optional<Applied> applied(ServiceStep step) {
-    return view.shared().deployments().applied(source, step.id());
+    return view.shared().deployments().applied(cause, step.id());
   }
 
   /**
@@ -135,7 +135,7 @@ public record Rollout(
             new CreateService(
                 to.spec().withoutLabel(RebalanceLabel.LABEL),
                 to.registryAuth(),
-                EndedServices.afterCreation(view, to, now)));
+                ExitedServices.afterCreation(view, to, now)));
       }
       case REMOVE -> service(step).map(_ -> new RemoveService());
       case UPDATE -> service(step).flatMap(current -> update(step, current));
@@ -145,13 +145,14 @@ public record Rollout(
 
   private Optional<ServiceCommand> update(ServiceStep step, Service current) {
     Version to = requireNonNull(step.to());
-    UpdateStatus idleStatus = EndedServices.idleStatus(EndedServices.afterUpdate(current, to), now);
+    UpdateStatus idleStatus =
+        ExitedServices.idleStatus(ExitedServices.afterUpdate(current, to), now);
     ServiceCommand update =
         new UpdateService(
             to.spec(),
             current.revision(),
             to.registryAuth(),
-            UpdateService.Source.DECLARED,
+            UpdateService.Source.WHOLE_SPEC,
             idleStatus);
     return Optional.of(update)
         .filter(
@@ -165,18 +166,18 @@ public record Rollout(
     Version to = Reversal.target(step, current);
     // REVERT restores an earlier spec. 'skep undo' chose the credentials in its plan; a rollback
     // after a failure chooses them here.
-    Sealed login =
-        source.rollback() && RollbackLogin.keepsCurrent(view, step.id(), to.spec())
+    Sealed auth =
+        cause.rollback() && RollbackCredentials.keepsCurrent(view, step.id(), to.spec())
             ? current.registryAuth()
             : to.registryAuth();
     boolean isJob = current.spec().runsToCompletion();
     boolean isAlreadyReverted =
         to.spec().equals(current.spec())
-            && (source.rollback() || Objects.equals(login, current.registryAuth()))
+            && (cause.rollback() || Objects.equals(auth, current.registryAuth()))
             && (!isJob || JobOutcome.isComplete(view, step.id()));
     UpdateStatus status =
         Objects.requireNonNullElse(
-            EndedServices.idleStatus(EndedServices.afterRevert(view, step, step.id()), now),
+            ExitedServices.idleStatus(ExitedServices.afterRevert(view, step, step.id()), now),
             new UpdateStatus(
                 isJob ? UpdateState.ROLLBACK_COMPLETED : UpdateState.ROLLBACK_STARTED,
                 now,
@@ -185,7 +186,7 @@ public record Rollout(
     return isAlreadyReverted || to.revision() == current.revision()
         ? Optional.empty()
         : Optional.of(
-            new RevertService(to.spec(), to.revision(), current.revision(), status, login));
+            new RollBackToRevision(to.spec(), to.revision(), current.revision(), status, auth));
   }
 
   /** Returns the readiness of the step's service; empty if the step has not started. */
@@ -223,7 +224,7 @@ public record Rollout(
             .anyMatch(
                 taker ->
                     ExclusiveResources.stillWrites(view, step, taker)
-                        || new VolumeHandover(view, step, taker).isHeld());
+                        || new VolumeHandover(view, step, taker).isStillInUse());
   }
 
   /** Returns a state that waits for old tasks to release storage, and fails after the timeout. */
@@ -239,8 +240,7 @@ public record Rollout(
             .map(name -> "; " + name + " does not answer")
             .collect(Collectors.joining());
     return now.isBefore(deadline)
-        ? new Readiness(
-            Readiness.State.STARTING, detail + unresponsiveNote, directionIndex(), deadline)
+        ? new Readiness(Readiness.State.STARTING, detail + unresponsiveNote, causeIndex(), deadline)
         : readinessOf(
             Readiness.State.FAILED,
             "an old task is not known to have ended, and may still write to its volume"
@@ -266,13 +266,13 @@ public record Rollout(
     boolean isManualBackup =
         deployment.spec().operation() == Operation.RESTART
             && step.changesService()
-            && !source.rollback()
+            && !cause.rollback()
             && BackupLabels.isBackup(service.spec());
-    if (!Schedule.isRequested(service.spec()) || isAwaited(step) || isManualBackup) {
+    if (!Schedule.isSetOn(service.spec()) || hasWaitingDependents(step) || isManualBackup) {
       return Optional.of(watch(step).readiness());
     }
     return Optional.of(
-        step.changesService() && !source.rollback() && view.has(Default.FIRST_RUNS)
+        step.changesService() && !cause.rollback() && view.hasAdopted(Default.WATCH_FIRST_RUN)
             ? watch(step).firstRunReadiness()
             : readinessOf(Readiness.State.READY, "scheduled"));
   }
@@ -298,7 +298,7 @@ public record Rollout(
                 new Readiness(
                     Readiness.State.STARTING,
                     tasks.describe().orElseThrow(),
-                    directionIndex(),
+                    causeIndex(),
                     deadline))
         .orElseGet(() -> readinessOf(Readiness.State.READY, "stopped"));
   }
@@ -310,7 +310,9 @@ public record Rollout(
         || step.specs().anyMatch(ServiceSpec::runsToCompletion)) {
       return Optional.empty();
     }
-    return service(step).isEmpty() ? Optional.of(removedFailure()) : watch(step).lastingFailure();
+    return service(step).isEmpty()
+        ? Optional.of(removedFailure())
+        : watch(step).persistentFailure();
   }
 
   private Readiness removedFailure() {
@@ -319,12 +321,12 @@ public record Rollout(
 
   /** Returns a readiness with no deadline, whose cause is the deployment's start or failure. */
   Readiness readinessOf(Readiness.State state, String detail) {
-    return new Readiness(state, detail, directionIndex(), null);
+    return new Readiness(state, detail, causeIndex(), null);
   }
 
   /** Returns the log index of the deployment's start or, in a rollback, of its failure. */
-  long directionIndex() {
-    return requireNonNull(view.shared().deployments().all().get(source.id())).desiredIndex();
+  long causeIndex() {
+    return requireNonNull(view.shared().deployments().all().get(cause.id())).desiredIndex();
   }
 
   private ServiceWatch watch(ServiceStep step) {
@@ -357,7 +359,7 @@ public record Rollout(
             .filter(
                 other ->
                     other.action() != Action.REMOVE
-                        && isRelevant(other)
+                        && isChangedOrAwaited(other)
                         && !isFinished(other.name()))
             .toList();
     boolean blocksAnother =
@@ -366,10 +368,10 @@ public record Rollout(
                 other ->
                     resourceHolders(other).anyMatch(step.name()::equals)
                         && unmetDependencies(other).isEmpty());
-    boolean mustStop = source.rollback() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
+    boolean mustStop = cause.rollback() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
     return blocksAnother || mustStop
         ? List.of()
-        : Stream.concat(others.stream(), new RemovalOrder(this).pendingClients(step))
+        : Stream.concat(others.stream(), new RemovalOrder(this).pendingDependents(step))
             .map(ServiceStep::name)
             .toList();
   }
@@ -438,7 +440,7 @@ public record Rollout(
     boolean startSuffices = condition == Dependency.Condition.STARTED;
     return switch (step.action()) {
       case REMOVE -> true;
-      case KEEP -> startSuffices || !isAwaited(step);
+      case KEEP -> startSuffices || !hasWaitingDependents(step);
       case CREATE -> startSuffices && service(step).isPresent() && watch(step).hasStarted();
       case UPDATE ->
           startSuffices
@@ -459,7 +461,7 @@ public record Rollout(
     return spec != null
         && Objects.requireNonNullElse(
             deployment.spec().overlap(),
-            view.has(Default.OVERLAPPING_MONITORING) && ComposeService.isOfComposeFile(spec))
+            view.hasAdopted(Default.OVERLAPPING_MONITORING) && ComposeService.isOfComposeFile(spec))
         && !runsOnce(step)
         && !runsOnce(dependency)
         && !dependency.stopsService()
@@ -480,10 +482,10 @@ public record Rollout(
         .filter(
             other ->
                 ExclusiveResources.stillWrites(view, other, step)
-                    || new VolumeHandover(view, other, step).isHeld()
+                    || new VolumeHandover(view, other, step).isStillInUse()
                     || ((ExclusiveResources.passesPort(other, step)
                             || !new VolumeHandover(view, other, step).volumes().isEmpty()
-                            || !ExclusiveResources.passedStorage(other, step).isEmpty())
+                            || !ExclusiveResources.handedOverStorage(other, step).isEmpty())
                         && command(other).isPresent()))
         .map(ServiceStep::name);
   }

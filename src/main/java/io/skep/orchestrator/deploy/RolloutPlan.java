@@ -10,7 +10,7 @@ import io.skep.entity.deployment.DeploymentEvent.DeploymentFailed;
 import io.skep.entity.deployment.DeploymentEvent.StepFinished;
 import io.skep.entity.deployment.ServiceStep;
 import io.skep.entity.deployment.ServiceStep.Action;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
 import io.skep.orchestrator.UnstoppedTasks;
@@ -35,7 +35,7 @@ final class RolloutPlan {
   private final Rollout rollout;
   private final Deployment deployment;
   private final boolean isRollback;
-  private final List<PlannedCommand> orders = new ArrayList<>();
+  private final List<PlannedCommand> commands = new ArrayList<>();
   private final List<Instant> wakeTimes = new ArrayList<>();
 
   private record StepStatus(ServiceStep step, Readiness readiness) {}
@@ -50,26 +50,27 @@ final class RolloutPlan {
   Plan plan() {
     SwarmView view = rollout.view();
     if (deployment.skipsRollback()
-        || (planOrders(
+        || (planActions(
                 SharedObjectSteps.beforeServices(view, rollout.changes(), rollout::isFinished))
             && planVolumes()
             && ImageSteps.pending(deployment).isEmpty()
-            && planContainers(TakeOverSteps.Phase.STOP)
-            && planOrders(completedContainers())
+            && planContainers(ComposeTakeover.Phase.STOP)
+            && planActions(skipCompletedJobs())
             && planServices()
-            && planContainers(TakeOverSteps.Phase.START)
-            && planOrders(
+            && planContainers(ComposeTakeover.Phase.START)
+            && planActions(
                 SharedObjectSteps.afterServices(view, rollout.changes(), rollout::isFinished)))) {
-      addToSelf(
-          new EndDeployment(isRollback, SharedObjectSteps.discarded(view, deployment.changes())),
-          rollout.directionIndex());
+      addOwnCommand(
+          new EndDeployment(
+              isRollback, SharedObjectSteps.keysToDestroy(view, deployment.changes())),
+          rollout.causeIndex());
     }
-    return new Plan(orders, wakeTimes.stream().min(Instant::compareTo).orElse(null));
+    return new Plan(commands, wakeTimes.stream().min(Instant::compareTo).orElse(null));
   }
 
   /** Adds the commands to the plan; returns true if there are none. */
-  private boolean planOrders(List<DeploymentOrder> due) {
-    due.forEach(order -> add(order, rollout.directionIndex()));
+  private boolean planActions(List<DeploymentAction> due) {
+    due.forEach(action -> add(action, rollout.causeIndex()));
     return due.isEmpty();
   }
 
@@ -81,26 +82,29 @@ final class RolloutPlan {
         awaited.stream().filter(each -> each.state() == State.FAILED).findFirst();
     failed.ifPresent(
         failure ->
-            addToSelf(
-                new FailDeployment(new DeploymentFailed(failure.detail(), null)), failure.cause()));
+            addOwnCommand(
+                new FailDeployment(new DeploymentFailed(failure.detail(), null)),
+                failure.causeIndex()));
     awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakeTimes::add));
-    return failed.isEmpty() && planOrders(volumes.orders()) && awaited.isEmpty();
+    return failed.isEmpty() && planActions(volumes.createActions()) && awaited.isEmpty();
   }
 
   /** Plans to stop or start the Compose containers that are taken over; returns true if done. */
-  private boolean planContainers(TakeOverSteps.Phase phase) {
-    TakeOverSteps steps = new TakeOverSteps(rollout);
+  private boolean planContainers(ComposeTakeover.Phase phase) {
+    ComposeTakeover steps = new ComposeTakeover(rollout);
     if (steps.pending(phase).isEmpty()) {
       return true;
     }
-    steps.phaseCommands(phase).forEach(command -> addToSelf(command, rollout.directionIndex()));
+    steps.phaseCommands(phase).forEach(command -> addOwnCommand(command, rollout.causeIndex()));
     wakeTimes.add(steps.deadline());
     return false;
   }
 
-  private List<DeploymentOrder> completedContainers() {
-    return new TakeOverSteps(rollout)
-        .skipCompleted().stream().<DeploymentOrder>map(DeploymentOrder.ToDeployment::new).toList();
+  private List<DeploymentAction> skipCompletedJobs() {
+    return new ComposeTakeover(rollout)
+        .skipCompleted().stream()
+            .<DeploymentAction>map(DeploymentAction.ToDeployment::new)
+            .toList();
   }
 
   /** Plans the service steps; returns whether all of them have finished. */
@@ -111,7 +115,7 @@ final class RolloutPlan {
       if (rollout.isFinished(step.name())) {
         (isRollback ? Optional.<Readiness>empty() : rollout.laterFailure(step))
             .ifPresent(found -> started.add(new StepStatus(step, found)));
-      } else if (rollout.isRelevant(step)) {
+      } else if (rollout.isChangedOrAwaited(step)) {
         rollout
             .readiness(step)
             .or(() -> concurrentChange(step))
@@ -178,20 +182,20 @@ final class RolloutPlan {
   }
 
   private void fail(ServiceStep step, Readiness failure) {
-    addToSelf(
+    addOwnCommand(
         isRollback
             ? new FinishStep(new StepFinished(step.name(), true, failure.detail()))
             : new FailDeployment(
                 new DeploymentFailed(step.name() + ": " + failure.detail(), step.id())),
-        failure.cause());
+        failure.causeIndex());
   }
 
   private void finishOrWait(StepStatus each) {
     Readiness readiness = each.readiness();
     if (readiness.state() == State.READY) {
-      addToSelf(
+      addOwnCommand(
           new FinishStep(new StepFinished(each.step().name(), isRollback, problem(each.step()))),
-          readiness.cause());
+          readiness.causeIndex());
     }
     Optional.ofNullable(readiness.wakeAt()).ifPresent(wakeTimes::add);
   }
@@ -210,7 +214,7 @@ final class RolloutPlan {
             && step.action() == Action.CREATE
             && rollout.view().shared().homes().of(step.name()).values().stream()
                 .flatMap(slot -> Stream.ofNullable(slot.move()))
-                .anyMatch(move -> move.index() > rollout.directionIndex());
+                .anyMatch(move -> move.index() > rollout.causeIndex());
     return hasMoved
         ? "it runs without its data; 'skep why %s' says where that is".formatted(step.name())
         : null;
@@ -226,18 +230,18 @@ final class RolloutPlan {
       wakeTimes.add(logsFetchedAt);
     } else {
       add(
-          new DeploymentOrder.ToService(
+          new DeploymentAction.ToService(
               step.id(), step.name(), rollout.command(step).orElseThrow()),
-          rollout.directionIndex());
+          rollout.causeIndex());
     }
   }
 
-  private void addToSelf(DeploymentCommand command, long cause) {
-    add(new DeploymentOrder.ToDeployment(command), cause);
+  private void addOwnCommand(DeploymentCommand command, long cause) {
+    add(new DeploymentAction.ToDeployment(command), cause);
   }
 
-  private void add(DeploymentOrder order, long cause) {
-    orders.add(
-        new PlannedCommand.OfDeployment(rollout.source(), deployment.origin(), order, cause));
+  private void add(DeploymentAction action, long cause) {
+    commands.add(
+        new PlannedCommand.OfDeployment(rollout.cause(), deployment.origin(), action, cause));
   }
 }

@@ -67,7 +67,7 @@ final class ServiceWatch {
         deployment.spec().allowPending()
             && !(service.spec().runsToCompletion()
                 && rollout.changes().services().stream()
-                    .anyMatch(step -> step.id().equals(id) && rollout.isAwaited(step)));
+                    .anyMatch(step -> step.id().equals(id) && rollout.hasWaitingDependents(step)));
     this.slots = SlotHistory.of(view, id, _ -> true);
   }
 
@@ -95,7 +95,7 @@ final class ServiceWatch {
     if (service.runsNoTasks()) {
       return readinessOf(State.READY, "has its spec back, and does not run");
     }
-    return lastingFailure()
+    return persistentFailure()
         .or(this::timeoutFailure)
         .or(this::lateRestartFailure)
         .orElseGet(() -> service.spec().runsToCompletion() ? jobReadiness() : serviceReadiness());
@@ -115,15 +115,15 @@ final class ServiceWatch {
       return run;
     }
     return now.isBefore(until)
-        ? new Readiness(run.state(), run.detail(), run.cause(), until)
+        ? new Readiness(run.state(), run.detail(), run.causeIndex(), until)
         : readinessOf(State.READY, "its first run goes on");
   }
 
   /** Returns a failure that counts even after the service was ready: a failed update or crashes. */
-  Optional<Readiness> lastingFailure() {
+  Optional<Readiness> persistentFailure() {
     UpdateStatus status = service.updateStatus();
     String why =
-        status != null && service.hasPaused() && !allExitedAsIntended()
+        status != null && service.hasPausedUpdate() && !allExitedAsIntended()
             ? status.message()
             : change.rolledBack();
     if (why != null) {
@@ -133,7 +133,7 @@ final class ServiceWatch {
     }
     return maxSlotRestarts() >= MAX_RESTARTS
             && !hasRestartLimit()
-            && !newestTasks().allMatch(this::isStable)
+            && !currentTasks().allMatch(this::isStable)
         ? Optional.of(
             withLastFailure(
                 State.CRASHING,
@@ -144,7 +144,7 @@ final class ServiceWatch {
   }
 
   private Readiness jobReadiness() {
-    if (mayLeavePending() && runnableTasks().allMatch(Task::lacksNode)) {
+    if (mayLeavePending() && runnableTasks().allMatch(Task::failedToSchedule)) {
       return readinessOf(State.READY, progressMessage());
     }
     if (JobRuns.isInProgress(view, id, now, limits)) {
@@ -166,7 +166,7 @@ final class ServiceWatch {
   }
 
   private boolean wasDrained() {
-    return newestTasks()
+    return currentTasks()
         .filter(task -> isSinceChange(task) && task.outcome() == TaskOutcome.STOPPED)
         .anyMatch(task -> NodeDrain.of(view, task.nodeId()).isPresent());
   }
@@ -200,13 +200,14 @@ final class ServiceWatch {
   }
 
   private boolean isAwaited(Task task) {
-    return !hasExitedAsIntended(task) && !(allowsPending && task.lacksNode());
+    return !hasExitedAsIntended(task) && !(allowsPending && task.failedToSchedule());
   }
 
   private Readiness serviceReadiness() {
     boolean isPlannerIdle = isPlannerIdle();
-    List<Task> awaited = newestTasks().filter(this::isAwaited).toList();
-    boolean isUpdating = !service.hasSettled() && !service.hasPaused() && !mayLeavePending();
+    List<Task> awaited = currentTasks().filter(this::isAwaited).toList();
+    boolean isUpdating =
+        !service.hasNoOpenUpdate() && !service.hasPausedUpdate() && !mayLeavePending();
     if (isPlannerIdle && !isUpdating && awaited.stream().anyMatch(this::leavesSlotEmpty)) {
       String how = lastFailure().isPresent() ? "failed" : "ended";
       return withLastFailure(
@@ -279,14 +280,14 @@ final class ServiceWatch {
       return Instant.MAX;
     }
     // An update monitors the tasks that it creates.
-    boolean isOfUpdate = task.isMadeByUpdate() && service.hasSettled();
+    boolean alreadyMonitored = task.isMadeByUpdate() && service.hasNoOpenUpdate();
     if (!isSinceChange(task)) {
       return task.replaces() == null
           ? Instant.MIN
           // An older task that replaces another may be in a crash loop.
           : since.plus(UpdateConfig.DEFAULT_MONITOR);
     }
-    return isOfUpdate ? Instant.MIN : since.plus(monitor);
+    return alreadyMonitored ? Instant.MIN : since.plus(monitor);
   }
 
   private boolean isStable(Task task) {
@@ -349,7 +350,9 @@ final class ServiceWatch {
   }
 
   private boolean mayLeavePending() {
-    return allowsPending && !service.awaitsPromotion() && runnableTasks().anyMatch(Task::lacksNode);
+    return allowsPending
+        && !service.awaitsPromotion()
+        && runnableTasks().anyMatch(Task::failedToSchedule);
   }
 
   /**
@@ -375,7 +378,7 @@ final class ServiceWatch {
   /** Whether all tasks exited as intended. An update mistakes that for a failure, and pauses. */
   private boolean allExitedAsIntended() {
     return !slots.isEmpty()
-        && newestTasks().allMatch(task -> hasExitedAsIntended(task) && isUpToDate(task));
+        && currentTasks().allMatch(task -> hasExitedAsIntended(task) && isUpToDate(task));
   }
 
   /** Whether the task exited as intended, or is waiting to repeat a periodic run that did. */
@@ -390,7 +393,7 @@ final class ServiceWatch {
             .isPresent();
   }
 
-  private Stream<Task> newestTasks() {
+  private Stream<Task> currentTasks() {
     return slots.stream().map(slot -> slot.current().task());
   }
 
@@ -416,10 +419,10 @@ final class ServiceWatch {
       return canaries.get().describe();
     }
     long all =
-        service.spec().replicas().orElseGet(() -> newestTasks().filter(Task::isRunnable).count());
+        service.spec().replicas().orElseGet(() -> currentTasks().filter(Task::isRunnable).count());
     return "%d of %d tasks %s"
         .formatted(
-            newestTasks()
+            currentTasks()
                 .filter(task -> task.isRunning() || hasExitedAsIntended(task))
                 .filter(this::isUpToDate)
                 .count(),
@@ -440,7 +443,7 @@ final class ServiceWatch {
 
   private String waitReason() {
     return runnableTasks()
-        .filter(task -> task.lacksNode() || VolumeWait.reasonOf(task).isPresent())
+        .filter(task -> task.failedToSchedule() || VolumeWait.reasonOf(task).isPresent())
         .findFirst()
         .or(
             () ->

@@ -12,7 +12,7 @@ import io.skep.entity.payload.PayloadCommand.UpdatePayload;
 import io.skep.entity.payload.SealedPayload;
 import io.skep.model.EntityKind;
 import io.skep.model.SealedBytes;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -24,21 +24,23 @@ public final class SharedObjectSteps {
   private SharedObjectSteps() {}
 
   /** Returns the creations and label updates, which come before the services. */
-  public static List<DeploymentOrder> beforeServices(
+  public static List<DeploymentAction> beforeServices(
       SwarmView view, StackChanges changes, Predicate<String> isSkipped) {
     return Stream.concat(
             changes.networks().stream()
                 .filter(each -> !exists(view, each.object()))
                 .map(
                     each ->
-                        new DeploymentOrder.ToNetwork(
+                        new DeploymentAction.ToNetwork(
                             each.object(), new CreateNetwork(each.spec()))),
             changes.payloads().stream()
-                .filter(step -> !isSkipped.test(step.object().stepName()))
-                .<DeploymentOrder>flatMap(
+                .filter(step -> !isSkipped.test(step.object().kindAndName()))
+                .<DeploymentAction>flatMap(
                     step ->
                         command(view, step)
-                            .map(command -> new DeploymentOrder.ToPayload(step.object(), command))
+                            .map(
+                                command ->
+                                    new DeploymentAction.ToSecretOrConfig(step.object(), command))
                             .stream()))
         .toList();
   }
@@ -50,29 +52,29 @@ public final class SharedObjectSteps {
           ? Optional.empty()
           : Optional.of(new CreatePayload(step.to(), content));
     }
-    return payload(view, step.object())
+    return findPayload(view, step.object())
         .filter(stored -> stored.spec().equals(step.from()))
         .map(stored -> new UpdatePayload(step.to(), stored.revision()));
   }
 
   /** Returns the removals, which come after the services. */
-  static List<DeploymentOrder> afterServices(
+  static List<DeploymentAction> afterServices(
       SwarmView view, StackChanges changes, Predicate<String> isSkipped) {
     return changes.removals().stream()
-        .filter(object -> exists(view, object) && !isSkipped.test(object.stepName()))
+        .filter(object -> exists(view, object) && !isSkipped.test(object.kindAndName()))
         .filter(object -> !VolumeSteps.isDriverSecret(view, object))
-        .<DeploymentOrder>map(
+        .<DeploymentAction>map(
             object ->
                 object.kind() == EntityKind.NETWORK
-                    ? new DeploymentOrder.ToNetwork(object, new RemoveNetwork())
-                    : new DeploymentOrder.ToPayload(object, new RemovePayload()))
+                    ? new DeploymentAction.ToNetwork(object, new RemoveNetwork())
+                    : new DeploymentAction.ToSecretOrConfig(object, new RemovePayload()))
         .toList();
   }
 
   /**
    * Returns the persistence IDs of new payloads that do not exist, whose keys must be destroyed.
    */
-  static List<String> discarded(SwarmView view, StackChanges changes) {
+  static List<String> keysToDestroy(SwarmView view, StackChanges changes) {
     return changes.created().stream()
         .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
         .map(SharedObject::persistenceId)
@@ -83,7 +85,7 @@ public final class SharedObjectSteps {
     return !view.isGone(object.persistenceId());
   }
 
-  public static Optional<SealedPayload> payload(SwarmView view, SharedObject object) {
+  public static Optional<SealedPayload> findPayload(SwarmView view, SharedObject object) {
     return view.shared().payload(object.kind(), object.id());
   }
 }

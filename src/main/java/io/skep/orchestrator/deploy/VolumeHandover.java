@@ -35,11 +35,11 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
             .anyMatch(
                 each ->
                     volume.mode().attachesToOneNode()
-                        || !volume.mode().allows(each.writes(), old.writes()));
+                        || !volume.mode().allowsTogether(each.writes(), old.writes()));
   }
 
   /** Whether a runnable task of the giver still uses one of these volumes. */
-  boolean isHeld() {
+  boolean isStillInUse() {
     return volumes().stream()
         .flatMap(id -> view.shared().volumes().usersOf(id).stream())
         .map(id -> view.task(id).orElseThrow().value())

@@ -7,7 +7,7 @@ import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.volume.VolumeInfo;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.orchestrator.DryRunSwarm;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -31,16 +31,20 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   private static final Pattern IN_PROGRESS_ERROR =
       Pattern.compile(" in time$|\\((ABORTED|DEADLINE_EXCEEDED)\\)");
 
-  public List<DeploymentOrder> orders() {
+  public List<DeploymentAction> createActions() {
     return changes.volumes().stream()
         .filter(each -> view.shared().volumes().get(each.id()).isEmpty())
-        .<DeploymentOrder>map(DeploymentOrder.ToVolume::new)
+        .<DeploymentAction>map(DeploymentAction.ToVolume::new)
         .toList();
   }
 
   /** Returns the names of the volumes that exist. They stay, however the deployment ends. */
   public List<String> existingNames() {
-    return storedVolumes().map(Versioned::value).filter(Volume::listed).map(Volume::name).toList();
+    return storedVolumes()
+        .map(Versioned::value)
+        .filter(Volume::holdsItsName)
+        .map(Volume::name)
+        .toList();
   }
 
   private Stream<Versioned<Volume>> storedVolumes() {
@@ -62,7 +66,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
     Instant deadline = start.plusSeconds(deployment.spec().timeoutSeconds());
     if (volume
         .faultOn(null) // no node: an error of the volume itself
-        .filter(fault -> !IN_PROGRESS_ERROR.matcher(fault.error()).find())
+        .filter(fault -> !IN_PROGRESS_ERROR.matcher(fault.newestError()).find())
         .isPresent()) {
       Instant since = Collections.max(List.of(start, volume.updatedAt()));
       deadline = Collections.min(List.of(deadline, since.plus(DRIVER_ERROR_TIMEOUT)));

@@ -9,7 +9,7 @@ import io.skep.model.spec.node.NodeDescription;
 import io.skep.model.spec.node.NodeRole;
 import io.skep.model.spec.node.Platform;
 import io.skep.orchestrator.Eligibility;
-import io.skep.state.SickNodes;
+import io.skep.state.BlockedNodes;
 import io.skep.state.SwarmView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,7 +47,7 @@ public final class ImageDelivery {
 
   private final PinnedImage image;
   private final Set<NodeId> targets;
-  private final Copies copies;
+  private final MinCopies minCopies;
   private final List<Placement> placements;
   private final Map<NodeId, Boolean> hasImageByNode = new TreeMap<>();
 
@@ -60,7 +60,7 @@ public final class ImageDelivery {
   private boolean hasPaused; // Makes retries alternate between a pause and a query.
 
   /** How many nodes must keep the image. */
-  public enum Copies {
+  public enum MinCopies {
     ONE,
     TWO_IF_POSSIBLE,
     TWO
@@ -82,10 +82,13 @@ public final class ImageDelivery {
 
   /** A second copy preferably goes to a node that meets one of the services' {@code placements}. */
   public ImageDelivery(
-      PinnedImage image, Collection<NodeId> targets, Copies copies, List<Placement> placements) {
+      PinnedImage image,
+      Collection<NodeId> targets,
+      MinCopies minCopies,
+      List<Placement> placements) {
     this.image = image;
     this.targets = new TreeSet<>(targets);
-    this.copies = copies;
+    this.minCopies = minCopies;
     this.placements = placements;
   }
 
@@ -140,11 +143,11 @@ public final class ImageDelivery {
               .filter(
                   node ->
                       pending.contains(node)
-                          || (copies != Copies.ONE
+                          || (minCopies != MinCopies.ONE
                               && isManager(view, node)
                               && !node(view, node).isSilent())));
     }
-    boolean needsSpare = copies != Copies.ONE && holders.size() + pending.size() < 2;
+    boolean needsSpare = minCopies != MinCopies.ONE && holders.size() + pending.size() < 2;
     List<NodeId> withoutImage = pending.stream().filter(hasImageByNode::containsKey).toList();
     boolean needsSender =
         holders.isEmpty() || withoutImage.stream().anyMatch(to -> senders(holders, to).isEmpty());
@@ -177,7 +180,7 @@ public final class ImageDelivery {
     if (!pending.isEmpty()) {
       return retryQuery(pending, () -> undeliveredMessage(view, pending.getFirst()));
     }
-    return candidates.isEmpty() || copies != Copies.TWO
+    return candidates.isEmpty() || minCopies != MinCopies.TWO
         ? new Step.End("")
         : retryQuery(
             candidates.stream().filter(unknown::contains).toList(),
@@ -199,9 +202,9 @@ public final class ImageDelivery {
   }
 
   /** Pauses, then queries the nodes again. Ends with the error if none is worth a retry. */
-  private Step retryQuery(List<NodeId> silent, Supplier<String> error) {
+  private Step retryQuery(List<NodeId> unresponsiveNodes, Supplier<String> error) {
     List<NodeId> retryable =
-        silent.stream().filter(node -> unresponsive.getOrDefault(node, true)).toList();
+        unresponsiveNodes.stream().filter(node -> unresponsive.getOrDefault(node, true)).toList();
     if (retryable.isEmpty()) {
       return new Step.End(error.get());
     }
@@ -253,7 +256,7 @@ public final class ImageDelivery {
   private boolean mayRun(NodeId id, Node node) {
     return node.isActive()
         && (placements.isEmpty()
-            || placements.stream().anyMatch(it -> Eligibility.meets(id, node, it)));
+            || placements.stream().anyMatch(it -> Eligibility.meetsConstraints(id, node, it)));
   }
 
   /** Returns the healthy nodes that could keep a second copy: those with the holder's platform. */
@@ -261,7 +264,7 @@ public final class ImageDelivery {
     return up.stream()
         .filter(id -> !holders.contains(id) && !isUnavailable(view, id))
         // False: ignore problems that affect only networks.
-        .filter(id -> SickNodes.preventingStart(node(view, id), false).findAny().isEmpty())
+        .filter(id -> BlockedNodes.preventingStart(node(view, id), false).findAny().isEmpty())
         .filter(id -> platform(view, id).equals(platform(view, holders.getFirst())))
         .toList();
   }
@@ -270,10 +273,10 @@ public final class ImageDelivery {
     return Optional.ofNullable(node(view, id).description()).map(NodeDescription::platform);
   }
 
-  private String notFoundMessage(SwarmView view, List<NodeId> silent) {
+  private String notFoundMessage(SwarmView view, List<NodeId> unresponsiveNodes) {
     String unreachable =
         view.nodes().keySet().stream()
-            .filter(id -> silent.contains(id) || node(view, id).isDown())
+            .filter(id -> unresponsiveNodes.contains(id) || node(view, id).isDown())
             .map(id -> name(view, id))
             .sorted()
             .limit(8)

@@ -31,7 +31,7 @@ public sealed interface ImageNeed {
   PinnedImage image();
 
   /** Returns the log index of the event that caused the need; empty once the need is gone. */
-  OptionalLong cause(SwarmView view);
+  OptionalLong causeIndex(SwarmView view);
 
   /** A step of a stack deployment waits until its nodes have the image, and two copies exist. */
   record OfDeployment(DeploymentId id, ImageStep step) implements ImageNeed {
@@ -41,7 +41,7 @@ public sealed interface ImageNeed {
     }
 
     @Override
-    public OptionalLong cause(SwarmView view) {
+    public OptionalLong causeIndex(SwarmView view) {
       Versioned<Deployment> entry = view.shared().deployments().all().get(id);
       return entry != null && ImageSteps.pending(entry.value()).contains(step)
           ? OptionalLong.of(entry.createdIndex())
@@ -60,7 +60,7 @@ public sealed interface ImageNeed {
   /** The update to this revision of a service waits until the nodes have the image. */
   record OfUpdate(ServiceId id, long revision, PinnedImage image) implements ImageNeed {
     @Override
-    public OptionalLong cause(SwarmView view) {
+    public OptionalLong causeIndex(SwarmView view) {
       return imageWait(view).stream()
           .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
           .findAny();
@@ -76,7 +76,7 @@ public sealed interface ImageNeed {
   /** Tasks with the image are assigned to the node and have not finished preparing. */
   record OfTasks(NodeId node, PinnedImage image) implements ImageNeed {
     @Override
-    public OptionalLong cause(SwarmView view) {
+    public OptionalLong causeIndex(SwarmView view) {
       return view.tasksOn(node).stream()
           .flatMap(id -> view.task(id).stream())
           .filter(task -> of(view, task.value()).equals(Optional.of(this)))
@@ -88,7 +88,7 @@ public sealed interface ImageNeed {
   /** A service uses the image or would roll back to it, so two nodes should keep a copy. */
   record OfService(ServiceId id, PinnedImage image) implements ImageNeed {
     @Override
-    public OptionalLong cause(SwarmView view) {
+    public OptionalLong causeIndex(SwarmView view) {
       return ofServiceImages(view, id)
           .filter(this::equals)
           .mapToLong(_ -> view.service(id).orElseThrow().desiredIndex())
@@ -107,7 +107,7 @@ public sealed interface ImageNeed {
   }
 
   /** Returns the needs that an event may have created. */
-  static Stream<ImageNeed> after(SwarmView view, LoggedEvent event) {
+  static Stream<ImageNeed> createdBy(SwarmView view, LoggedEvent event) {
     if (event.kind() == EntityKind.TASK) {
       return view.task(new TaskId(event.id())).flatMap(task -> of(view, task.value())).stream();
     }
@@ -119,7 +119,7 @@ public sealed interface ImageNeed {
 
   /** Returns the needs for the pinned images in a service's current and previous specs. */
   static Stream<ImageNeed> ofServiceImages(SwarmView view, ServiceId id) {
-    return view.service(id).filter(_ -> view.allows(Feature.IMAGE_SENDING)).stream()
+    return view.service(id).filter(_ -> view.supports(Feature.IMAGE_SENDING)).stream()
         .map(Versioned::value)
         .flatMap(it -> Stream.concat(Stream.of(it.spec()), Stream.ofNullable(it.previousSpec())))
         .flatMap(spec -> PinnedImage.in(spec.taskTemplate()).stream())
@@ -149,7 +149,7 @@ public sealed interface ImageNeed {
             || TaskState.ASSIGNED.isAfter(task.state())
             || task.state().isAfter(TaskState.PREPARING)
             || !task.isWanted()
-            || !view.allows(Feature.IMAGE_SENDING)
+            || !view.supports(Feature.IMAGE_SENDING)
         ? Optional.empty()
         : PinnedImage.in(task.spec()).map(image -> new OfTasks(node, image));
   }

@@ -4,7 +4,7 @@ import io.skep.entity.move.MoveSpec.Use;
 import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.SlotData;
 import io.skep.model.SlotData.Home;
 import io.skep.model.TaskId;
@@ -62,7 +62,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                                 .forEach(home -> addHome(view, service, slot, home, all))));
     for (TaskId id : new TreeSet<>(view.tasksOn(node))) {
       Task task = view.task(id).orElseThrow().value();
-      if (task.isRunnable() && task.slot() > 0 && !OneOff.isOneOff(task.serviceId())) {
+      if (task.isRunnable() && task.slot() > 0 && !OneOffNames.isOneOff(task.serviceId())) {
         for (String volume : LocalVolumes.readOnly(task.spec())) {
           Use use = new Use(task.serviceName(), task.slot(), volume, volume);
           merge(all, new DataGroup(List.of(use), Set.of(), ""));
@@ -114,8 +114,8 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
     boolean mounted =
         spec.filter(it -> LocalVolumes.allDataSources(it).contains(home.source())).isPresent();
     List<String> volumes =
-        home.source().equals(AnonymousVolumes.SOURCE)
-            ? new LocalData(view).keptVolumes().namesForSlot(service, slot)
+        home.source().equals(AnonymousVolumes.PLACEHOLDER)
+            ? new LocalData(view).retainedVolumes().namesForSlot(service, slot)
             : List.of(home.volume());
     Use first = new Use(service, slot, home.source(), home.volume());
     if (!first.hasHostPath() && !volumes.isEmpty() && !home.volume().contains("{{")) {
@@ -178,14 +178,14 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
             use ->
                 service(view, use.service())
                     .map(Service::spec)
-                    .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.Freely))
+                    .filter(spec -> !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely))
                     .map(ServiceSpec::taskTemplate)
                     .filter(task -> LocalVolumes.allDataSources(task).contains(use.source()))
                     .isPresent());
   }
 
   public List<String> hostPaths(SwarmView view) {
-    return movers(view, uses).stream()
+    return movingSlots(view, uses).stream()
         .flatMap(slot -> LocalVolumes.allDataSources(slot.group().spec()).stream())
         .filter(source -> source.startsWith("/") && !source.contains("{{"))
         .distinct()
@@ -224,14 +224,14 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   /** Returns each slot's placement requirements, except for slots not tied to their data. */
-  public static List<MoveTargets.MovingSlot> movers(SwarmView view, List<Use> uses) {
+  public static List<MoveTargets.MovingSlot> movingSlots(SwarmView view, List<Use> uses) {
     Map<String, MoveTargets.MovingSlot> movers = new TreeMap<>();
     for (Use use : uses) {
       Service service = service(view, use.service()).orElse(null);
       TaskSpec template = service == null ? null : service.spec().taskTemplate();
       if (service != null
           && template != null
-          && !(DataPolicy.of(service.spec()) instanceof DataPolicy.Freely)) {
+          && !(DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely)) {
         Task task =
             tasks(view, use.service(), use.slot())
                 .filter(Task::isRunnable)

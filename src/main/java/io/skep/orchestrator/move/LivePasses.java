@@ -19,11 +19,11 @@ public final class LivePasses {
    * than the one before. A large first pass is always followed by a second, because it does not
    * show how fast the data change.
    */
-  public static boolean needsAnother(List<Long> sent) {
-    int passes = sent.size();
+  public static boolean needsAnother(List<Long> bytesPerPass) {
+    int passes = bytesPerPass.size();
     return passes == 0
         || (passes < MAX_PASSES
-            && sent.getLast() > SMALL_PASS_BYTES
-            && (passes == 1 || sent.getLast() < sent.get(passes - 2) * 3 / 4));
+            && bytesPerPass.getLast() > SMALL_PASS_BYTES
+            && (passes == 1 || bytesPerPass.getLast() < bytesPerPass.get(passes - 2) * 3 / 4));
   }
 }

@@ -3,7 +3,7 @@ package io.skep.orchestrator.move;
 import io.skep.entity.move.MoveSpec.Part;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.data.CopyState;
 import io.skep.model.data.SlotUse;
@@ -39,7 +39,7 @@ final class MoveObstacles {
                     task ->
                         !task.isWanted()
                             || movesAlong.test(task)
-                            || OneOff.isOneOff(task.serviceId()))
+                            || OneOffNames.isOneOff(task.serviceId()))
                 .isEmpty();
     return firstObstacle(
         source,

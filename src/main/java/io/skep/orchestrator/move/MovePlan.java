@@ -60,7 +60,7 @@ public final class MovePlan {
   private final @Nullable NodeId requestedTarget; // Chosen by the user; null for any.
 
   /** Whether slots may move although they mount host paths, which stay behind. */
-  private final boolean leavesPaths;
+  private final boolean leaveHostPaths;
 
   private final MoveTargets targets;
   private final Map<NodeId, Long> plannedBytes = new HashMap<>();
@@ -71,8 +71,8 @@ public final class MovePlan {
       NodeId from,
       List<DataGroup> groups,
       @Nullable NodeId requestedTarget,
-      boolean leavesPaths) {
-    this.leavesPaths = leavesPaths;
+      boolean leaveHostPaths) {
+    this.leaveHostPaths = leaveHostPaths;
     this.view = view;
     this.from = from;
     this.groups = List.copyOf(groups);
@@ -101,7 +101,7 @@ public final class MovePlan {
   }
 
   private Stream<NodeId> targetNodes() {
-    return targets.byLoad().stream()
+    return targets.byFewestTasks().stream()
         .filter(
             node -> requestedTarget == null ? !node.equals(from) : node.equals(requestedTarget));
   }
@@ -145,7 +145,7 @@ public final class MovePlan {
                             .findFirst()
                             .map(path -> "it lacks the path " + path));
         if (refusal.isEmpty()) {
-          targets.reserve(node, DataGroup.movers(view, uses));
+          targets.reserve(node, DataGroup.movingSlots(view, uses));
           plannedFiles.merge(node, sum(source, uses, VolumeSurvey.Volume::files), Long::sum);
           sizes.keySet().retainAll(part.volumes());
           long free = target.freeBytes() - plannedBytes.merge(node, part.bytes(), Long::sum);
@@ -181,7 +181,7 @@ public final class MovePlan {
   private Optional<String> hostPathObstacle(DataGroup group) {
     boolean hasVolumes = !group.volumes().isEmpty();
     return group.uses().stream()
-        .filter(use -> use.hasHostPath() && !(leavesPaths && hasVolumes))
+        .filter(use -> use.hasHostPath() && !(leaveHostPaths && hasVolumes))
         .findFirst()
         .map(
             use ->
@@ -249,7 +249,7 @@ public final class MovePlan {
         .sorted()
         .flatMap(
             volume ->
-                view.shared().moves().claimingMove(node, volume).stream()
+                view.shared().moves().pendingMoveOf(node, volume).stream()
                     .map(move -> "volume " + volume + " is part of the move " + move))
         .findFirst();
   }
@@ -259,7 +259,7 @@ public final class MovePlan {
     return node.equals(from)
         ? Optional.of("the data are there already")
         : targets
-            .refusal(node, DataGroup.movers(view, group.uses()))
+            .refusal(node, DataGroup.movingSlots(view, group.uses()))
             .or(() -> conflictingMove(node, group.written()))
             .or(() -> MoveObstacles.nameConflict(view, node, group.written()));
   }

@@ -14,17 +14,19 @@ public sealed interface MoveStep {
 
   record SendCommand(MoveCommand command) implements MoveStep {}
 
-  /** Copy the current part: while its tasks run, or, if {@code last}, after they have stopped. */
-  record Copy(boolean last) implements MoveStep {}
+  /**
+   * Copy the current part: while its tasks run, or, if {@code finalPass}, after they have stopped.
+   */
+  record Copy(boolean finalPass) implements MoveStep {}
 
   /** Tell the target node to rename its copies to the volumes' real names. */
-  record Adopt(NodeId node) implements MoveStep {}
+  record RenameCopies(NodeId node) implements MoveStep {}
 
   /** Tell the source node to keep its old copies of a moved part under other names. */
-  record SetAside(NodeId node, int part) implements MoveStep {}
+  record RenameOldCopies(NodeId node, int part) implements MoveStep {}
 
   /** Tell the target node to delete its copies, because the move was aborted. */
-  record Discard(NodeId node) implements MoveStep {}
+  record DeleteCopies(NodeId node) implements MoveStep {}
 
   /** Drain the source node. */
   record Drain(NodeCommand.UpdateNode update) implements MoveStep {}

@@ -14,7 +14,7 @@ import io.skep.entity.service.Service;
 import io.skep.entity.task.Task;
 import io.skep.model.MoveId;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.inventory.VolumeSurvey;
 import io.skep.model.spec.DrainDeadline;
 import io.skep.model.spec.TaskState;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every step follows from the view (the swarm state), so a new leader resumes where the last one
  * stopped. The source is drained last, so that the tasks can still run there if the move fails.
  */
-public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
+public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove) {
   /** How long to retry while the tasks run; long enough for a daemon or host to restart. */
   private static final Duration RUNNING_RETRY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -56,10 +56,10 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   }
 
   public Move move() {
-    return entry.value();
+    return versionedMove.value();
   }
 
-  public String partName() {
+  public String currentPartName() {
     return partName(move().part());
   }
 
@@ -73,12 +73,14 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
    * Returns the step that renames the source's old copies of a moved ("untidy") part, if one is
    * due. It runs in addition to {@link #next}, and its failure does not block the move.
    */
-  public Optional<MoveStep.SetAside> cleanupStep() {
+  public Optional<MoveStep.RenameOldCopies> cleanupStep() {
     return move().untidy().stream()
         .filter(_ -> !move().phase().stopsTasks())
         .findFirst()
         .flatMap(
-            part -> liveNode(move().spec().from()).map(node -> new MoveStep.SetAside(node, part)));
+            part ->
+                liveNode(move().spec().from())
+                    .map(node -> new MoveStep.RenameOldCopies(node, part)));
   }
 
   public MoveStep next() {
@@ -89,12 +91,12 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
           abortIfNodeLost().or(this::waitForTasksToStop).orElse(new MoveStep.Copy(true));
       case SWITCHING ->
           abortIfNodeLost(move().currentPart().to())
-              .orElse(new MoveStep.Adopt(move().currentPart().to().id()));
+              .orElse(new MoveStep.RenameCopies(move().currentPart().to().id()));
       case TIDYING ->
           cleanupStep().<MoveStep>map(it -> it).orElse(waitForHost(from, "set its copy aside"));
       case DISCARDING ->
           liveNode(move().currentPart().to())
-              .<MoveStep>map(MoveStep.Discard::new)
+              .<MoveStep>map(MoveStep.DeleteCopies::new)
               .orElse(waitForHost(move().currentPart().to(), "delete its copy"));
       case DRAINING -> drain(from);
       case DONE, FAILED -> new MoveStep.Wait("");
@@ -144,7 +146,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   /** Returns the slots of a moved part whose tasks do not run yet, each with its status text. */
   public Map<String, String> slotsNotRunning(Part part) {
     Map<String, String> states = new TreeMap<>();
-    for (MoveTargets.MovingSlot slot : DataGroup.movers(view, part.uses())) {
+    for (MoveTargets.MovingSlot slot : DataGroup.movingSlots(view, part.uses())) {
       Task task = slot.task();
       if (task != null && !task.isServing() && !runsToCompletion(task)) {
         states.put(slot.name(), Objects.requireNonNullElse(task.status().err(), "starting"));
@@ -186,7 +188,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
   private Optional<MoveStep> waitIfBusy() {
     for (Use use : move().currentPart().uses()) {
       Service service = DataGroup.service(view, use.service()).orElse(null);
-      if (service != null && isChanging(service) && tasksUsingVolumes().findAny().isPresent()) {
+      if (service != null && isBeingUpdated(service) && tasksUsingVolumes().findAny().isPresent()) {
         return Optional.of(new MoveStep.Wait(service.name() + " is being updated"));
       }
     }
@@ -198,18 +200,20 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .findFirst();
   }
 
-  private boolean isChanging(Service service) {
-    return (service.updateStatus() != null && !service.hasSettled() && !service.hasPaused())
-        || service.waitingCanaries().isPresent()
+  private boolean isBeingUpdated(Service service) {
+    return (service.updateStatus() != null
+            && !service.hasNoOpenUpdate()
+            && !service.hasPausedUpdate())
+        || service.unpromotedCanaries().isPresent()
         || service
             .spec()
             .label(StackSpec.NAMESPACE)
-            .flatMap(view.shared().deployments()::underWay)
+            .flatMap(view.shared().deployments()::inProgress)
             .isPresent();
   }
 
   private boolean runsToCompletion(Task task) {
-    return OneOff.isOneOff(task.serviceId()) // a task of "skep run"
+    return OneOffNames.isOneOff(task.serviceId()) // a task of "skep run"
         || view.service(task.serviceId())
             .filter(service -> service.value().spec().runsToCompletion())
             .isPresent();
@@ -221,7 +225,9 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .flatMap(task -> view.task(task).stream())
         .filter(task -> !task.value().state().isTerminal())
         .filter(task -> task.value().state().isAfter(TaskState.PENDING))
-        .filter(task -> isMoving(task.value()) || Moves.mounts(task.value(), move().currentPart()))
+        .filter(
+            task ->
+                isMoving(task.value()) || Moves.mountsVolumeOf(task.value(), move().currentPart()))
         .sorted(Comparator.comparingLong(Versioned::createdIndex));
   }
 
@@ -242,7 +248,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
             .flatMap(service -> view.serviceNamed(service).stream())
             .flatMap(service -> view.tasksOf(service).stream())
             .flatMap(task -> view.task(task).stream())
-            .filter(task -> task.createdIndex() < entry.desiredIndex()) // before the stop order
+            .filter(
+                task -> task.createdIndex() < versionedMove.desiredIndex()) // before the stop order
             .map(Versioned::value)
             .filter(task -> task.isRunnable() && task.nodeId() == null && isMoving(task))
             .filter(task -> !runsToCompletion(task));
@@ -268,7 +275,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
                     && !runsToCompletion(task)
                     && !service.spec().isGlobal()
                     && !service.isCanary(task.revision()))
-        .orElse(!OneOff.isOneOff(task.serviceId()));
+        .orElse(!OneOffNames.isOneOff(task.serviceId()));
   }
 
   /** Returns the planned slots, and those that have since begun to share a moving volume. */
@@ -284,7 +291,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
 
   /** Returns the tasks whose images the target needs before any task stops. */
   public List<Task> tasks() {
-    return DataGroup.movers(view, slots()).stream()
+    return DataGroup.movingSlots(view, slots()).stream()
         .flatMap(mover -> Stream.ofNullable(mover.task()))
         .toList();
   }
@@ -306,7 +313,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> entry) {
         .or(
             () ->
                 new MoveTargets(view)
-                    .refusal(part.to().id(), DataGroup.movers(view, slots()))
+                    .refusal(part.to().id(), DataGroup.movingSlots(view, slots()))
                     .map(prefix::concat))
         .map(MoveSteps::abort)
         .orElse(finishPhase(new MoveEvent.DataCopied(move().part())));

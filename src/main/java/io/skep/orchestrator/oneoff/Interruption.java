@@ -3,7 +3,7 @@ package io.skep.orchestrator.oneoff;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
@@ -16,11 +16,11 @@ import java.util.Optional;
  */
 public record Interruption(String why, long cause) {
   /** Returns the interruption of a task; empty if the task may keep running. */
-  public static Optional<Interruption> of(SwarmView view, Versioned<Task> entry) {
-    Task task = entry.value();
-    ServiceId owner = OneOff.owner(task.serviceId());
+  public static Optional<Interruption> of(SwarmView view, Versioned<Task> versioned) {
+    Task task = versioned.value();
+    ServiceId owner = OneOffNames.originService(task.serviceId());
     if (view.service(owner).isEmpty()) {
-      long removal = view.removalOf("service", owner.value()).orElse(entry.createdIndex());
+      long removal = view.removalIndex("service", owner.value()).orElse(versioned.createdIndex());
       return Optional.of(new Interruption("its service was removed", removal));
     }
     NodeId id = task.nodeId();
@@ -29,7 +29,7 @@ public record Interruption(String why, long cause) {
     }
     Versioned<Node> node = view.nodes().get(id);
     if (node == null) {
-      long removal = view.removalOf("node", id.value()).orElse(entry.index());
+      long removal = view.removalIndex("node", id.value()).orElse(versioned.index());
       return Optional.of(new Interruption("its node has left the swarm", removal));
     }
     if (node.value().isDown()) {

@@ -12,8 +12,8 @@ import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.TaskState;
 import io.skep.model.volume.ClusterMount;
 import io.skep.orchestrator.Eligibility;
+import io.skep.state.BlockedNodes;
 import io.skep.state.LocalData;
-import io.skep.state.SickNodes;
 import io.skep.state.SwarmView;
 import io.skep.state.Versioned;
 import java.util.Comparator;
@@ -56,7 +56,7 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
 
   private long slotOn(NodeId node, long first, long last) {
     return LongStream.rangeClosed(first, last)
-        .filter(slot -> home(slot).map(this::host).filter(node::equals).isPresent())
+        .filter(slot -> home(slot).map(this::currentNode).filter(node::equals).isPresent())
         .findFirst()
         .orElse(first);
   }
@@ -73,7 +73,7 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
   }
 
   private Choice atHome(long slot, SlotData.Home home, @Nullable NodeId requestedNode) {
-    NodeId host = host(home);
+    NodeId host = currentNode(home);
     Optional<String> obstacle =
         requestedNode == null || requestedNode.equals(host)
             ? obstacle(host)
@@ -81,14 +81,14 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
     if (obstacle.isEmpty()) {
       return new Placed(slot, host);
     }
-    return DataPolicy.of(spec) instanceof DataPolicy.Freely
+    return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely
         ? new Placed(slot, requestedNode)
         : new Refused(
             "volume %s is on %s, which %s"
                 .formatted(home.volume(), home.hostname(), obstacle.get()));
   }
 
-  private NodeId host(SlotData.Home home) {
+  private NodeId currentNode(SlotData.Home home) {
     return new LocalData(view).currentNode(home);
   }
 
@@ -132,9 +132,9 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
     if (!node.isActive()) {
       return Optional.of(node.isDrained() ? "is drained" : "is paused");
     }
-    return Eligibility.meets(candidate, node, template.placement())
-        ? new SickNodes(view)
-            .blockingCondition(node, SickNodes.usesNetworks(template, null))
+    return Eligibility.meetsConstraints(candidate, node, template.placement())
+        ? new BlockedNodes(view)
+            .blockingCondition(node, BlockedNodes.usesNetworks(template, null))
             .map(condition -> "cannot start tasks (" + condition.summary() + ")")
         : Optional.of("does not meet the service's constraints");
   }

@@ -4,11 +4,11 @@ import io.skep.entity.node.NodeEvent;
 import io.skep.entity.service.ServiceEvent;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskCommand;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent;
 import io.skep.entity.volume.Attachment;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.TaskState;
@@ -115,7 +115,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
         "the command was not started after %d minutes of %s"
             .formatted(VOLUME_TIMEOUT.toMinutes(), entry.value().status().err());
     TaskStatus status = new TaskStatus(now, TaskState.REJECTED, "preparing", why, null, null);
-    return new PlannedCommand.ToTask(id, new TaskCommand.SettleTaskStatus(status), entry.index());
+    return new PlannedCommand.ToTask(id, new TaskCommand.SetTaskStatus(status), entry.index());
   }
 
   /** Returns the drain of the task's node while it still lets the command finish, like a job. */
@@ -123,13 +123,13 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     boolean mayContinue =
         task.isRunnable()
             && !Interruption.isNodeLost(view, task)
-            && view.service(OneOff.owner(task.serviceId())).isPresent();
+            && view.service(OneOffNames.originService(task.serviceId())).isPresent();
     return NodeDrain.of(view, task.nodeId()).filter(drain -> mayContinue && !drain.isOver(now));
   }
 
   /** Whether the task is removed when its client goes: always, unless detached and started. */
   private static boolean needsClient(Task task) {
-    return !OneOff.DETACHED.equals(task.serviceLabels().get(OneOff.LABEL))
+    return !OneOffNames.DETACHED.equals(task.serviceLabels().get(OneOffNames.LABEL))
         || task.desired() == TaskState.READY
         || task.nodeId() == null;
   }
@@ -147,7 +147,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   }
 
   private static PlannedCommand setDesiredState(TaskId id, TaskState state, long cause) {
-    return new PlannedCommand.ToTask(id, new DesireTaskState(state), cause);
+    return new PlannedCommand.ToTask(id, new SetDesiredState(state), cause);
   }
 
   @Override
@@ -171,6 +171,9 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   }
 
   private static Set<ServiceId> owners(Stream<ServiceId> ofTasks) {
-    return ofTasks.filter(OneOff::isOneOff).map(OneOff::owner).collect(Collectors.toSet());
+    return ofTasks
+        .filter(OneOffNames::isOneOff)
+        .map(OneOffNames::originService)
+        .collect(Collectors.toSet());
   }
 }

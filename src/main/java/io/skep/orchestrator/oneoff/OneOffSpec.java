@@ -2,7 +2,7 @@ package io.skep.orchestrator.oneoff;
 
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.spec.NetworkAttachment;
 import io.skep.model.spec.Placement;
 import io.skep.model.spec.ResourceRequirements;
@@ -89,16 +89,17 @@ final class OneOffSpec {
     labels
         .keySet()
         .removeIf(key -> !key.startsWith("io.skep.") && !key.equals(StackSpec.NAMESPACE));
-    labels.put(OneOff.LABEL, mode(run));
+    labels.put(OneOffNames.LABEL, mode(run));
     if (run.tty() && !run.consoleSize().isEmpty()) {
       labels.put(
-          OneOff.CONSOLE_LABEL, run.consoleSize().getFirst() + "x" + run.consoleSize().getLast());
+          OneOffNames.CONSOLE_LABEL,
+          run.consoleSize().getFirst() + "x" + run.consoleSize().getLast());
     }
     return labels;
   }
 
   static String mode(RunRequest run) {
-    return run.detach() ? OneOff.DETACHED : OneOff.ATTACHED;
+    return run.detach() ? OneOffNames.DETACHED : OneOffNames.ATTACHED;
   }
 
   private static List<String> environment(ContainerSpec base, RunRequest run) {

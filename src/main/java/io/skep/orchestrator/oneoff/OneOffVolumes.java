@@ -1,6 +1,6 @@
 package io.skep.orchestrator.oneoff;
 
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.volume.AccessMode;
@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** Checks whether a one-off task ({@code skep run}) can get the cluster volumes of its service. */
 record OneOffVolumes(SwarmView view, TaskSpec template) {
   /** Why the task cannot get a volume, and what to do; the scheduler finds all other obstacles. */
-  Optional<String> obstacle(@Nullable Long slot) {
+  Optional<String> obstacle(@Nullable Long requestedSlot) {
     return ClusterMount.of(template).stream()
         .flatMap(
             mount ->
-                (mount.group().isPresent() ? groupObstacle(mount, slot) : volumeObstacle(mount))
+                (mount.group().isPresent()
+                        ? groupObstacle(mount, requestedSlot)
+                        : volumeObstacle(mount))
                     .stream())
         .findFirst();
   }
@@ -40,7 +42,8 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
     return volumes.usersOf(id).stream()
         .sorted()
         .map(task -> view.task(task).orElseThrow().value())
-        .filter(task -> task.isRunnable() && !mode.allows(mount.writes(), task.writesTo(id)))
+        .filter(
+            task -> task.isRunnable() && !mode.allowsTogether(mount.writes(), task.writesTo(id)))
         .findFirst()
         .map(
             task ->
@@ -49,7 +52,7 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
                         mount.source(),
                         mode.sharing(),
                         task.slotName(),
-                        OneOff.isOneOff(task.serviceId())
+                        OneOffNames.isOneOff(task.serviceId())
                             ? "wait for that command"
                             : "use docker exec, or scale " + task.serviceName() + " to 0"));
   }

@@ -6,7 +6,7 @@ import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.Decision;
 import io.skep.model.Immutable;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.Rejection;
 import io.skep.model.Rejection.Code;
 import io.skep.model.ServiceId;
@@ -43,7 +43,7 @@ public final class OneOffs {
    * in state ready, so that its client can attach before the command writes anything.
    */
   public static Decision<TaskCreated> create(
-      SwarmView view, ServiceId owner, TaskId id, RunRequest run, @Nullable NodeId node) {
+      SwarmView view, ServiceId owner, TaskId id, RunRequest run, @Nullable NodeId requestedNode) {
     Service service = view.service(owner).orElseThrow().value();
     TaskSpec template = service.spec().taskTemplate();
     if (template == null || template.containerSpec() == null) {
@@ -59,13 +59,13 @@ public final class OneOffs {
       return refuse(service, obstacle.get());
     }
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
-    labels.put(OneOff.LABEL, OneOffSpec.mode(run));
+    labels.put(OneOffNames.LABEL, OneOffSpec.mode(run));
     labels.put(LastOutputLabel.LABEL, "off"); // do not store its output if it fails
     labels.remove(BackupLabels.RESTORES);
-    String restores = run.restores(); // the slot to restore from a backup, such as db.1
-    if (restores == null) {
+    String slotToRestore = run.restores(); // the slot to restore from a backup, such as db.1
+    if (slotToRestore == null) {
       return switch (new OneOffPlacement(view, owner, service.spec(), template)
-          .choose(run.slot(), node)) {
+          .choose(run.slot(), requestedNode)) {
         case OneOffPlacement.Refused refused -> refuse(service, refused.why());
         case OneOffPlacement.Placed placed ->
             created(
@@ -77,7 +77,7 @@ public final class OneOffs {
                 OneOffSpec.of(service.spec(), run, placed.node()));
       };
     }
-    return switch (BackupRestore.of(view, restores, node)) {
+    return switch (BackupRestore.of(view, slotToRestore, requestedNode)) {
       case BackupRestore.Refused(String why) -> refuse(service, why);
       case BackupRestore.Plan plan when !plan.job().name().equals(service.name()) ->
           refuse(service, "the backup job of " + plan.slot() + " is " + plan.job().name());
@@ -107,8 +107,8 @@ public final class OneOffs {
       TaskSpec spec) {
     return Decision.accept(
         new TaskCreated(
-            OneOff.serviceId(owner, id),
-            OneOff.serviceName(service.name()),
+            OneOffNames.serviceId(owner, id),
+            OneOffNames.serviceName(service.name()),
             labels,
             slot,
             null,
@@ -133,7 +133,7 @@ public final class OneOffs {
   /** Returns the one-off tasks of a service, the newest first. */
   public static List<TaskId> of(SwarmView view, ServiceId owner) {
     return view.tasksByService().keySet().stream()
-        .filter(id -> OneOff.isOneOff(id) && OneOff.owner(id).equals(owner))
+        .filter(id -> OneOffNames.isOneOff(id) && OneOffNames.originService(id).equals(owner))
         .flatMap(id -> view.tasksOf(id).stream())
         .sorted(Comparator.comparingLong(id -> -view.task(id).orElseThrow().createdIndex()))
         .toList();

@@ -17,19 +17,19 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
   private static final String STOPPED_EXTERNALLY = "the container was stopped from outside";
 
   /** Drops "stopped from outside" if the client itself sent the signal; the node cannot tell. */
-  public RunOutcome afterOwnSignal() {
+  public RunOutcome withoutStopError() {
     return STOPPED_EXTERNALLY.equals(error) ? new RunOutcome(exitCode, null) : this;
   }
 
   /** Returns the outcome; empty while the task may still start or is running. */
   public static Optional<RunOutcome> of(SwarmView view, TaskId id) {
-    Versioned<Task> entry = view.tasks().get(id);
-    if (entry == null) {
+    Versioned<Task> versioned = view.tasks().get(id);
+    if (versioned == null) {
       return unknown("the leader has removed the task, as it did not hear from this manager");
     }
-    Task task = entry.value();
+    Task task = versioned.value();
     String why =
-        Interruption.of(view, entry)
+        Interruption.of(view, versioned)
             .map(Interruption::why)
             .orElse("its node has left, or its manager was cut off");
     if (task.nodeId() == null) {

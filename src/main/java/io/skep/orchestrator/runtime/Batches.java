@@ -26,7 +26,7 @@ public final class Batches {
     if (commands.size() > 1
         && commands.getFirst() instanceof PlannedCommand.ToTask to
         && to.command() instanceof TaskCommand.CreateTask(TaskEvent.TaskCreated task)) {
-      return Math.clamp(MAX_MEMORY_BYTES / Size.of(task).memory(), 1, MAX_SIZE);
+      return Math.clamp(MAX_MEMORY_BYTES / Size.of(task).heapBytes(), 1, MAX_SIZE);
     }
     return MAX_SIZE;
   }

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * are the actor's only state.
  */
 public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message<K>> {
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Duration NO_EFFECT_RETRY_DELAY = Duration.ofSeconds(1);
 
   /** With this many commands in flight, only small plans start. */
   private static final int MAX_IN_FLIGHT = 2 * Batches.MAX_SIZE;
@@ -65,9 +65,9 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   public sealed interface Message<K> {}
 
-  private record Touched<K>(Set<K> keys) implements Message<K> {}
+  private record KeysAffected<K>(Set<K> keys) implements Message<K> {}
 
-  private record Flush<K>() implements Message<K> {}
+  private record PlanDirty<K>() implements Message<K> {}
 
   private record Due<K>(K key) implements Message<K> {}
 
@@ -79,7 +79,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private record Executed<K>(K key, boolean changed) implements Message<K> {}
 
   private final Planner<K> planner;
-  private final LiveView live;
+  private final LiveView liveView;
   private final Commands commands;
   private final LongSupplier committedIndex;
   private final SwarmClock clock;
@@ -94,34 +94,35 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private final SequencedSet<K> postponed = new LinkedHashSet<>();
 
   private int commandsInFlight;
-  private boolean flushing;
+  private boolean isPlanningQueued;
 
   private PlanExecutor(
       ActorContext<Message<K>> context,
       TimerScheduler<Message<K>> timers,
       Planner<K> planner,
-      LiveView live,
+      LiveView liveView,
       Commands commands,
       LongSupplier committedIndex,
       SwarmClock clock) {
     super(context);
     this.planner = planner;
-    this.live = live;
+    this.liveView = liveView;
     this.commands = commands;
     this.committedIndex = committedIndex;
     this.clock = clock;
     this.timers = timers;
-    AffectedKeysListener<K> touched =
-        new AffectedKeysListener<>(planner, keys -> context.getSelf().tell(new Touched<>(keys)));
-    this.listener = touched;
-    dirty.addAll(planner.allKeys(touched.listenTo(live)));
-    flushSoon();
+    AffectedKeysListener<K> affected =
+        new AffectedKeysListener<>(
+            planner, keys -> context.getSelf().tell(new KeysAffected<>(keys)));
+    this.listener = affected;
+    dirty.addAll(planner.allKeys(affected.listenTo(liveView)));
+    planSoon();
   }
 
   /** Creates the actor; the supplier returns the log index of the last committed event. */
   public static <K> Behavior<Message<K>> create(
       Planner<K> planner,
-      LiveView live,
+      LiveView liveView,
       Commands commands,
       LongSupplier committedIndex,
       SwarmClock clock) {
@@ -130,7 +131,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
             Behaviors.withTimers(
                 timers ->
                     new PlanExecutor<>(
-                        context, timers, planner, live, commands, committedIndex, clock)));
+                        context, timers, planner, liveView, commands, committedIndex, clock)));
   }
 
   @Override
@@ -143,20 +144,20 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private Behavior<Message<K>> stopListening() {
-    live.removeListener(listener);
+    liveView.removeListener(listener);
     return this;
   }
 
   private Behavior<Message<K>> receive(Message<K> message) {
     switch (message) {
-      case Touched<K> touched -> {
-        dirty.addAll(touched.keys());
-        flushSoon();
+      case KeysAffected<K> affected -> {
+        dirty.addAll(affected.keys());
+        planSoon();
       }
-      case Flush<K> flush -> flush();
+      case PlanDirty<K> planDirty -> planDirty();
       case Due<K> due -> {
         dirty.add(due.key());
-        flushSoon();
+        planSoon();
       }
       case Retry<K> retry -> retry(retry.key());
       case CreationsDone<K> created -> sendRemaining(created);
@@ -166,24 +167,24 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   /** Queues planning behind the pending messages, so that many changes lead to one plan. */
-  private void flushSoon() {
-    if (!flushing && !dirty.isEmpty()) {
-      flushing = true;
-      getContext().getSelf().tell(new Flush<>());
+  private void planSoon() {
+    if (!isPlanningQueued && !dirty.isEmpty()) {
+      isPlanningQueued = true;
+      getContext().getSelf().tell(new PlanDirty<>());
     }
   }
 
-  private void flush() {
+  private void planDirty() {
     long startNanos = System.nanoTime();
     List<K> ready =
         dirty.stream()
             .filter(key -> !inFlight.containsKey(key) && !postponed.contains(key))
             .toList();
     ready.forEach(this::plan);
-    flushing = !ready.isEmpty() && live.current().tasks().size() > MANY_TASKS;
-    if (flushing) {
+    isPlanningQueued = !ready.isEmpty() && liveView.current().tasks().size() > MANY_TASKS;
+    if (isPlanningQueued) {
       timers.startSingleTimer(
-          new Flush<>(),
+          new PlanDirty<>(),
           Duration.ofNanos(
               Math.min(PAUSE_FACTOR * (System.nanoTime() - startNanos), MAX_PAUSE.toNanos())));
     }
@@ -192,7 +193,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private void plan(K key) {
     timers.cancel(key);
     dirty.remove(key);
-    SwarmView view = clock.shiftToWallClock(live.current());
+    SwarmView view = clock.shiftToWallClock(liveView.current());
     Instant now = clock.instant(view.clockOffset());
     Plan plan;
     try {
@@ -227,7 +228,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     List<PlannedCommand> creating =
         plan.commands().stream().filter(PlannedCommand::creates).toList();
     // Stop creating tasks once the spec changes, as when a mistyped replica count is corrected.
-    BooleanSupplier isCurrent = () -> planner.revision(live.current(), key) == revision;
+    BooleanSupplier isCurrent = () -> planner.revision(liveView.current(), key) == revision;
     getContext()
         .pipeToSelf(
             sendAll(creating, clockOffset, isCurrent),
@@ -239,7 +240,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
 
   private void sendRemaining(CreationsDone<K> created) {
     List<PlannedCommand> rest =
-        created.plan().commands().stream().filter(o -> !o.creates()).toList();
+        created.plan().commands().stream().filter(command -> !command.creates()).toList();
     getContext()
         .pipeToSelf(
             sendAll(rest, created.clockOffset(), () -> true),
@@ -259,7 +260,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     }
     if (executed.changed()) {
       dirty.add(executed.key());
-      flushSoon();
+      planSoon();
     } else {
       LOG.warn("the plan for {} had no effect; will retry", executed.key());
       retryLater(executed.key());
@@ -267,24 +268,25 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   }
 
   private void retryLater(K key) {
-    timers.startSingleTimer(key, new Retry<>(key), RETRY_DELAY);
+    timers.startSingleTimer(key, new Retry<>(key), NO_EFFECT_RETRY_DELAY);
   }
 
   /** Waits for all committed events first, as an "unavailable" command may have been stored. */
   private void retry(K key) {
     getContext()
         .pipeToSelf(
-            live.whenReached(committedIndex.getAsLong()), (seen, failure) -> new Due<>(key));
+            liveView.whenReached(committedIndex.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
   /** Sends the commands; completes with whether each sent command had an effect. */
   private CompletionStage<List<Boolean>> sendAll(
-      List<PlannedCommand> orders, long clockOffset, BooleanSupplier shouldContinue) {
+      List<PlannedCommand> planned, long clockOffset, BooleanSupplier shouldContinue) {
     return Batches.send(
-        orders,
-        Batches.sizeFor(orders),
+        planned,
+        Batches.sizeFor(planned),
         shouldContinue,
-        order -> send(order, clockOffset).thenApply(result -> logAndCheckEffect(order, result)));
+        command ->
+            send(command, clockOffset).thenApply(result -> logAndCheckEffect(command, result)));
   }
 
   /** The offset sums up wall clock corrections. Uses the plan's, as its commands may hold times. */

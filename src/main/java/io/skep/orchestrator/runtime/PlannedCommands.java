@@ -8,7 +8,7 @@ import io.skep.model.EntityKind;
 import io.skep.model.Meta;
 import io.skep.model.NetworkId;
 import io.skep.model.SecretId;
-import io.skep.orchestrator.DeploymentOrder;
+import io.skep.orchestrator.DeploymentAction;
 import io.skep.orchestrator.PlannedCommand;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,14 +33,14 @@ public final class PlannedCommands {
 
   private static CompletionStage<CommandResult> sendForDeployment(
       Commands commands, PlannedCommand.OfDeployment step, Meta meta) {
-    return switch (step.order()) {
-      case DeploymentOrder.ToDeployment to ->
+    return switch (step.command()) {
+      case DeploymentAction.ToDeployment to ->
           commands.deployment(step.source().id(), to.command(), meta);
-      case DeploymentOrder.ToService to -> commands.service(to.id(), to.command(), meta);
-      case DeploymentOrder.ToVolume to -> commands.volume(to.volume().id(), to.command(), meta);
-      case DeploymentOrder.ToNetwork to ->
+      case DeploymentAction.ToService to -> commands.service(to.id(), to.command(), meta);
+      case DeploymentAction.ToVolume to -> commands.volume(to.volume().id(), to.command(), meta);
+      case DeploymentAction.ToNetwork to ->
           commands.network(new NetworkId(to.object().id()), to.command(), meta);
-      case DeploymentOrder.ToPayload to ->
+      case DeploymentAction.ToSecretOrConfig to ->
           to.object().kind() == EntityKind.SECRET
               ? commands.secret(new SecretId(to.object().id()), to.command(), meta)
               : commands.config(new ConfigId(to.object().id()), to.command(), meta);
@@ -52,7 +52,7 @@ public final class PlannedCommands {
       Commands commands, PlannedCommand.OfDeployment step, CommandResult result, Meta meta) {
     Optional<DeploymentCommand> report =
         result instanceof CommandResult.Refused refused
-            ? step.order().onRejection(refused.why(), step.source().rollback())
+            ? step.command().onRejection(refused.why(), step.source().rollback())
             : Optional.empty();
     return report
         .map(command -> commands.deployment(step.source().id(), command, meta))

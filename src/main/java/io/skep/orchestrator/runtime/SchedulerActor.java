@@ -5,7 +5,7 @@ import io.skep.command.SwarmClock;
 import io.skep.entity.CommandResult;
 import io.skep.entity.task.SchedulingRound;
 import io.skep.entity.task.TaskCommand;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.entity.task.TaskRejection.NoAddressLeft;
 import io.skep.model.Cause;
 import io.skep.model.Meta;
@@ -64,12 +64,12 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
 
   private enum Signal implements Message {
-    FLUSH
+    START_ROUND
   }
 
-  private record Due() implements Message {}
+  private record DeadlinePassed() implements Message {}
 
-  private record Executed(List<TaskId> unplaced) implements Message {}
+  private record RoundExecuted(List<TaskId> unplaced) implements Message {}
 
   private record Retry(List<TaskId> tasks) implements Message {}
 
@@ -85,7 +85,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   /** The log index that the view must reach before the next round. */
   private long awaitedIndex;
 
-  private boolean flushing; // A START_ROUND message is in the mailbox.
+  private boolean roundQueued; // A START_ROUND message is in the mailbox.
   private boolean inFlight; // The commands of a round are still being executed.
   private boolean deadlinePassed;
 
@@ -104,7 +104,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     this.latestView = live.addListener(listener);
     this.scheduler = Scheduler.of(latestView, clock.instant(latestView.clockOffset()));
     this.reasons = new UnreportedReasons(scheduler);
-    flushSoon();
+    queueRound();
   }
 
   public static Behavior<Message> create(LiveView live, Commands commands, SwarmClock clock) {
@@ -132,21 +132,21 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     switch (message) {
       case Changed changed -> {
         latestView = changed.view();
-        scheduler.follow(latestView, changed.events());
+        scheduler.applyEvents(latestView, changed.events());
       }
-      case Signal flush -> {
-        flushing = false;
+      case Signal signal -> {
+        roundQueued = false;
         runRound();
       }
-      case Due deadline -> deadlinePassed = true;
-      case Executed executed -> {
+      case DeadlinePassed deadline -> deadlinePassed = true;
+      case RoundExecuted executed -> {
         inFlight = false;
         awaitedIndex = live.current().index();
         retryLater(executed.unplaced());
       }
       case Retry retry -> retry.tasks().forEach(task -> scheduler.refresh(latestView, task));
     }
-    flushSoon();
+    queueRound();
     return this;
   }
 
@@ -156,11 +156,11 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     }
   }
 
-  private void flushSoon() {
+  private void queueRound() {
     boolean hasWork = deadlinePassed || scheduler.hasWork() || !reasons.isEmpty();
-    if (!flushing && !inFlight && latestView.index() >= awaitedIndex && hasWork) {
-      flushing = true;
-      getContext().getSelf().tell(Signal.FLUSH);
+    if (!roundQueued && !inFlight && latestView.index() >= awaitedIndex && hasWork) {
+      roundQueued = true;
+      getContext().getSelf().tell(Signal.START_ROUND);
     }
   }
 
@@ -171,41 +171,45 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
     Instant now = clock.instant();
     // Ignores clock jumps since the view.
     Instant viewTime = clock.instant(latestView.clockOffset());
-    Placements found = scheduler.place(viewTime);
+    Placements placements = scheduler.place(viewTime);
     deadlinePassed = false;
     scheduler
-        .wakeAt()
+        .nextDeadline()
         .map(at -> Collections.min(List.of(Duration.between(viewTime, at), MAX_SLEEP)))
-        .ifPresent(wait -> timers.startSingleTimer(new Due(), wait.plusMillis(1)));
-    reasons.add(found.waiting());
+        .ifPresent(wait -> timers.startSingleTimer(new DeadlinePassed(), wait.plusMillis(1)));
+    reasons.add(placements.waiting());
     List<Waiting> unplaceable = reasons.take(Batches.MAX_SIZE);
-    if (found.placed().isEmpty() && unplaceable.isEmpty()) {
+    if (placements.placed().isEmpty() && unplaceable.isEmpty()) {
       return;
     }
     inFlight = true;
     SwarmView view = latestView;
-    List<Placed> placed = found.placed();
+    List<Placed> placed = placements.placed();
     List<Integer> assignmentOrder =
         IntStream.range(0, placed.size()).boxed().collect(Collectors.toCollection(ArrayList::new));
     if (assignmentOrder.size() > Batches.MAX_SIZE) {
       // Sort by node, so that a node gets its tasks in one message instead of one per batch.
-      assignmentOrder.sort(Comparator.comparing(turn -> placed.get(turn).node()));
+      assignmentOrder.sort(Comparator.comparing(position -> placed.get(position).node()));
     }
     CompletionStage<List<TaskId>> unplaced =
-        Batches.send(assignmentOrder, turn -> sendAssignment(view, placed.get(turn), turn, now))
+        Batches.send(
+                assignmentOrder,
+                position -> sendAssignment(view, placed.get(position), position, now))
             .thenCombine(
                 Batches.send(
-                    unplaceable, waiting -> send(view, waiting.task(), explain(waiting, now), now)),
+                    unplaceable,
+                    waiting -> send(view, waiting.task(), reportReason(waiting, now), now)),
                 (results, explained) -> results.stream().flatMap(Optional::stream).toList());
     getContext()
-        .pipeToSelf(unplaced, (list, failure) -> new Executed(list == null ? List.of() : list));
+        .pipeToSelf(
+            unplaced, (list, failure) -> new RoundExecuted(list == null ? List.of() : list));
   }
 
   private static Optional<TaskId> unplaced(Placed placed, CommandResult commandResult) {
     if (commandResult instanceof CommandResult.Done) {
       return Optional.empty();
     }
-    if (noAddress(commandResult).isEmpty()) {
+    if (noAddressError(commandResult).isEmpty()) {
       LOG.warn("task {} not assigned to node {}: {}", placed.task(), placed.node(), commandResult);
     }
     return Optional.of(placed.task());
@@ -213,19 +217,22 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
 
   /** Returns the task if it stays unassigned, e.g. because a network has no address left. */
   private CompletionStage<Optional<TaskId>> sendAssignment(
-      SwarmView view, Placed placed, int turn, Instant now) {
+      SwarmView view, Placed placed, int position, Instant now) {
     return send(
-            view, placed.task(), assign(placed, new SchedulingRound(view.index(), turn), now), now)
+            view,
+            placed.task(),
+            assign(placed, new SchedulingRound(view.index(), position), now),
+            now)
         .thenCompose(
             commandResult ->
-                noAddress(commandResult)
+                noAddressError(commandResult)
                     .map(why -> new Waiting(placed.task(), why))
-                    .map(waiting -> send(view, waiting.task(), explain(waiting, now), now))
+                    .map(waiting -> send(view, waiting.task(), reportReason(waiting, now), now))
                     .orElseGet(() -> CompletableFuture.completedFuture(commandResult))
                     .thenApply(explained -> unplaced(placed, commandResult)));
   }
 
-  private static Optional<String> noAddress(CommandResult commandResult) {
+  private static Optional<String> noAddressError(CommandResult commandResult) {
     return commandResult instanceof CommandResult.Refused(NoAddressLeft why)
         ? Optional.of(why.message())
         : Optional.empty();
@@ -243,11 +250,11 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
         placed.preassigned()
             ? "scheduler confirmed task can run on preassigned node"
             : "scheduler assigned task to node";
-    return placed.command(status(now, TaskState.ASSIGNED, message, null), schedulingRound);
+    return placed.assignCommand(status(now, TaskState.ASSIGNED, message, null), schedulingRound);
   }
 
-  private static TaskCommand explain(Waiting waiting, Instant now) {
-    return new SettleTaskStatus(
+  private static TaskCommand reportReason(Waiting waiting, Instant now) {
+    return new SetTaskStatus(
         status(now, TaskState.PENDING, "pending task scheduling", waiting.error()));
   }
 

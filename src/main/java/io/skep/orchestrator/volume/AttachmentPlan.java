@@ -6,7 +6,7 @@ import io.skep.entity.volume.VolumeCommand;
 import io.skep.entity.volume.VolumeEvent;
 import io.skep.model.NodeId;
 import io.skep.model.spec.TaskState;
-import io.skep.orchestrator.volume.VolumeContext.User;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import io.skep.state.Versioned;
 
 /**
@@ -17,26 +17,27 @@ import io.skep.state.Versioned;
 record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan(Attachment attachment) {
     NodeId node = attachment.node();
-    long cause = context.entry().index();
+    long causeIndex = context.entry().index();
     if (attachment.acceptsTasks() && !isNeeded(node) && !awaitsReplacement(attachment)) {
       long lastIndex =
           attachment.grants().stream()
               .flatMap(grant -> context.view().task(grant.task()).stream())
               .mapToLong(Versioned::index)
-              .reduce(cause, Math::max);
-      builder.add(context, new VolumeCommand.VacateVolume(node, attachment.epoch()), lastIndex);
+              .reduce(causeIndex, Math::max);
+      builder.add(context, new VolumeCommand.UnmountAndDetach(node, attachment.epoch()), lastIndex);
     } else if (attachment.phase() == Phase.UNMOUNTING
-        && context.unmountingNode(attachment).isEmpty()) {
-      if (context.releaseAt(attachment).filter(builder::isDueOrWakeAt).isPresent()) {
+        && context.nodeAbleToUnmount(attachment).isEmpty()) {
+      if (context.autoDetachTime(attachment).filter(builder::isDueOrWakeAt).isPresent()) {
         String why = context.node(node).isPresent() ? "the node is down" : "the node was removed";
         // false: the driver must detach it
         VolumeEvent.VolumeReleased released = new VolumeEvent.VolumeReleased(node, why, false);
-        builder.add(context, new VolumeCommand.ReleaseVolume(attachment.epoch(), released), cause);
+        builder.add(
+            context, new VolumeCommand.ForceDetach(attachment.epoch(), released), causeIndex);
       }
     } else if (!attachment.mayHaveAccess()
         && context.node(node).isEmpty()
-        && context.unmountingNode(attachment).isEmpty()) {
-      builder.add(context, new VolumeCommand.ForgetNode(node), cause);
+        && context.nodeAbleToUnmount(attachment).isEmpty()) {
+      builder.add(context, new VolumeCommand.ForgetNode(node), causeIndex);
     }
   }
 
@@ -49,7 +50,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
     boolean contested =
         context.volume().faultOn(node).isPresent()
             || (context.volume().mode().attachesToOneNode()
-                && context.users().stream().anyMatch(User::mayStart));
+                && context.users().stream().anyMatch(VolumeTask::mayStart));
     return context.users().stream()
         .anyMatch(user -> user.node().equals(node) && (user.mayStart() || !contested));
   }

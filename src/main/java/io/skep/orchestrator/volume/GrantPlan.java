@@ -13,40 +13,40 @@ import io.skep.model.Cause;
 import io.skep.model.Meta;
 import io.skep.model.Principal;
 import io.skep.model.volume.AccessMode;
-import io.skep.orchestrator.volume.VolumeContext.User;
-import io.skep.scheduler.VolumeMoves;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
+import io.skep.scheduler.VolumeYielding;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Plans the grants of a cluster (CSI) volume: a grant permits one task ({@link User}) to use the
- * volume. If tasks that nothing else would stop block a grant, stops either them or the waiting
+ * Plans the grants of a cluster (CSI) volume: a grant permits one task ({@link VolumeTask}) to use
+ * the volume. If tasks that nothing else would stop block a grant, stops either them or the waiting
  * task. The last argument of the builder's methods is the log index of the event that is the cause.
  */
 record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan() {
-    List<User> startable =
+    List<VolumeTask> startable =
         context.users().stream()
             .filter(
                 user -> user.mayStart() && !context.hasGrant(user) && !builder.endsTask(user.id()))
-            .filter(user -> !context.isLost(user.node()))
+            .filter(user -> !context.isDownOrRemoved(user.node()))
             .toList();
     if (startable.isEmpty() || !context.volume().usable()) {
       return;
     }
-    VolumeContext removed = context.removedDuplicate(null).orElse(null);
-    if (removed != null) {
+    VolumeContext forceRemoved = context.attachedPredecessor(null).orElse(null);
+    if (forceRemoved != null) {
       startable.forEach(
-          user -> stopUsersOfRemoved(removed, user, user.task().writesTo(context.id())));
+          user -> stopUsersOfRemoved(forceRemoved, user, user.task().writesTo(context.id())));
       return;
     }
     VolumeDecider decider = new VolumeDecider(context.id().value());
     Meta meta =
         new Meta(builder.now(), Principal.system("volumes"), Cause.event(context.entry().index()));
     Volume volume = context.volume();
-    for (User user : startable) {
+    for (VolumeTask user : startable) {
       VolumeEvent.VolumeGranted granted = grantEvent(user).orElse(null);
-      if (granted == null || context.removedDuplicate(user.node()).isPresent()) {
+      if (granted == null || context.attachedPredecessor(user.node()).isPresent()) {
         continue;
       }
       Optional<Attachment> obstacle =
@@ -66,19 +66,22 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
    * Stops the tasks that still use a force-removed volume of the same name, so that their
    * replacements get the new volume. Spares tasks of other services that could not share it.
    */
-  private void stopUsersOfRemoved(VolumeContext removed, User user, boolean writes) {
-    for (User holder : removed.users()) {
+  private void stopUsersOfRemoved(VolumeContext forceRemoved, VolumeTask user, boolean writes) {
+    for (VolumeTask holder : forceRemoved.users()) {
       if (holder.task().serviceId().equals(user.task().serviceId())
-          || removed.volume().mode().allows(writes, holder.task().writesTo(removed.id()))) {
+          || forceRemoved
+              .volume()
+              .mode()
+              .allowsTogether(writes, holder.task().writesTo(forceRemoved.id()))) {
         builder.interrupt(
             holder,
-            "volume " + removed.volume().name() + " was created again",
+            "volume " + forceRemoved.volume().name() + " was created again",
             user.entry().index());
       }
     }
   }
 
-  private Optional<VolumeEvent.VolumeGranted> grantEvent(User user) {
+  private Optional<VolumeEvent.VolumeGranted> grantEvent(VolumeTask user) {
     Task task = user.task();
     // A slot that picked the volume from a volume group is its "keeper", and gets it again.
     Keeper keeper =
@@ -88,7 +91,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
             .findFirst()
             .flatMap(
                 each ->
-                    context.view().shared().volumes().keeper(context.view(), task, each.target()))
+                    context.view().shared().volumes().slotKey(context.view(), task, each.target()))
             .orElse(null);
     Grant grant = new Grant(user.id(), task.slotName(), task.writesTo(context.id()));
     return context
@@ -100,14 +103,16 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
    * Breaks a wait for tasks that hold the volume. Stops the holders if all must leave their node
    * anyway or can follow the waiting task. Otherwise stops the waiting task, to be rescheduled.
    */
-  private void resolveConflict(User user, Attachment blocking) {
+  private void resolveConflict(VolumeTask user, Attachment blocking) {
     AccessMode mode = context.volume().mode();
     boolean elsewhere = mode.attachesToOneNode() && !blocking.node().equals(user.node());
     boolean writes = user.task().writesTo(context.id());
-    List<User> holders =
+    List<VolumeTask> holders =
         context.users().stream()
             .filter(other -> other.node().equals(blocking.node()) && context.hasGrant(other))
-            .filter(other -> elsewhere || !mode.allows(writes, other.task().writesTo(context.id())))
+            .filter(
+                other ->
+                    elsewhere || !mode.allowsTogether(writes, other.task().writesTo(context.id())))
             .toList();
     Node node = context.node(blocking.node()).orElse(null);
     if (holders.isEmpty() || node == null || node.isDown() || node.isLeaving()) {
@@ -118,7 +123,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
         && holders.stream()
             .allMatch(
                 it ->
-                    VolumeMoves.shouldYield(
+                    VolumeYielding.shouldYield(
                         context.view(), it.task(), user.task(), it.node(), user.node()))) {
       holders.forEach(
           holder ->

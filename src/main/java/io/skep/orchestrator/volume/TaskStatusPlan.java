@@ -2,7 +2,7 @@ package io.skep.orchestrator.volume;
 
 import io.skep.entity.volume.Volume;
 import io.skep.model.spec.TaskStatus;
-import io.skep.orchestrator.volume.VolumeContext.User;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import java.time.Duration;
 
 /**
@@ -17,7 +17,7 @@ record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
   private static final Duration FAILURE_TIMEOUT = Duration.ofMinutes(5);
 
   /** Ends a task that has lost the volume, or will never get it. */
-  void stopIfVolumeLost(User user) {
+  void stopIfVolumeLost(VolumeTask user) {
     Volume volume = context.volume();
     long cause = context.entry().index();
     if (volume.availability().equals("drain")) {
@@ -33,7 +33,7 @@ record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
     }
   }
 
-  void reportWait(User user) {
+  void reportWait(VolumeTask user) {
     TaskStatus status = user.task().status();
     String why = user.isWaitingForVolumes() ? VolumeWaits.of(context, user).orElse(null) : null;
     if (why != null

@@ -31,8 +31,8 @@ public record VolumeCall(
   }
 
   /** Returns the command that records the outcome of the call. */
-  public VolumeCommand record(VolumeEvent outcome) {
-    return new VolumeCommand.RecordStep(epoch, outcome);
+  public VolumeCommand recordCommand(VolumeEvent outcome) {
+    return new VolumeCommand.RecordDriverCall(epoch, outcome);
   }
 
   public VolumeEvent failureEvent(String error) {

@@ -8,7 +8,7 @@ import io.skep.entity.volume.VolumeStep;
 import io.skep.model.NodeId;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
-import io.skep.orchestrator.volume.VolumeContext.User;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import io.skep.state.SwarmView;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class VolumeCalls {
     if (volume.info() == null) { // The driver has not created it yet.
       return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
-    if (volume.stage() == Volume.Stage.DELETING && context.removedDuplicate(null).isEmpty()) {
+    if (volume.stage() == Volume.Stage.DELETING && context.attachedPredecessor(null).isEmpty()) {
       return List.of(new VolumeCall(id, VolumeStep.DELETE, null, null, 0, List.of()));
     }
     return volume.attachments().stream().flatMap(each -> due(context, each).stream()).toList();
@@ -42,11 +42,11 @@ public final class VolumeCalls {
     return switch (attachment.phase()) {
       case ATTACHING -> call(context, attachment, VolumeStep.ATTACH, List.of());
       case ATTACHED, MOUNTED ->
-          context.isLost(attachment.node())
+          context.isDownOrRemoved(attachment.node())
               ? Optional.empty()
               : mountOrUnmount(context, attachment);
       case UNMOUNTING, LEFT_OVER -> // LEFT_OVER: detached, but with a stale mount
-          context.isLost(attachment.node())
+          context.isDownOrRemoved(attachment.node())
                   || attachment.grants().stream().allMatch(context::hasEnded)
               ? call(context, attachment, VolumeStep.UNMOUNT, List.of())
               : Optional.empty();
@@ -60,7 +60,7 @@ public final class VolumeCalls {
    * that comes with a mount lasts only seconds.
    */
   private static Optional<VolumeCall> mountOrUnmount(VolumeContext context, Attachment attachment) {
-    List<User> unstarted =
+    List<VolumeTask> unstarted =
         context.users().stream()
             .filter(user -> attachment.hasGrantFor(user.id()) && !user.hasContainer())
             .toList();
@@ -68,7 +68,8 @@ public final class VolumeCalls {
     if (needsFirstMount
         || unstarted.stream()
             .anyMatch(user -> user.isWaitingForVolumes() && areAllVolumesMounted(context, user))) {
-      return call(context, attachment, VolumeStep.MOUNT, unstarted.stream().map(User::id).toList());
+      return call(
+          context, attachment, VolumeStep.MOUNT, unstarted.stream().map(VolumeTask::id).toList());
     }
     // An ended task keeps its grant until another task needs the volume, because the grant shows
     // which task's replacement to wait for.
@@ -82,7 +83,7 @@ public final class VolumeCalls {
         : call(context, attachment, VolumeStep.UNMOUNT, ended);
   }
 
-  private static boolean areAllVolumesMounted(VolumeContext context, User user) {
+  private static boolean areAllVolumesMounted(VolumeContext context, VolumeTask user) {
     return user.task().volumes().stream()
         .allMatch(
             each ->
@@ -101,7 +102,7 @@ public final class VolumeCalls {
     NodeId node = attachment.node();
     return step == VolumeStep.MOUNT || step == VolumeStep.UNMOUNT
         ? context
-            .unmountingNode(attachment)
+            .nodeAbleToUnmount(attachment)
             .map(
                 calledNode ->
                     new VolumeCall(context.id(), step, node, calledNode, attachment.epoch(), tasks))

@@ -7,7 +7,7 @@ import io.skep.entity.volume.Grant;
 import io.skep.entity.volume.Volume;
 import io.skep.model.Default;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.TaskId;
 import io.skep.model.VolumeId;
 import io.skep.model.spec.TaskState;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param users the tasks that were assigned this volume and should run, the oldest first
  */
-record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<User> users) {
+record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<VolumeTask> users) {
 
   /** A task that uses the volume. */
-  record User(TaskId id, Versioned<Task> entry) {
+  record VolumeTask(TaskId id, Versioned<Task> entry) {
     Task task() {
       return entry.value();
     }
@@ -43,7 +43,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
 
     /** Whether the task may start. Until then, the task that it replaces keeps the volume. */
     boolean mayStart() {
-      return task().desired().isAfter(TaskState.READY) || OneOff.isOneOff(task().serviceId());
+      return task().desired().isAfter(TaskState.READY) || OneOffNames.isOneOff(task().serviceId());
     }
 
     boolean hasContainer() {
@@ -54,7 +54,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
     boolean isWaitingForVolumes() {
       // A skep run task's container is created earlier, so that its client can attach first.
       TaskState creationState =
-          OneOff.isOneOff(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
+          OneOffNames.isOneOff(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
       return task().state() == creationState && !hasContainer();
     }
   }
@@ -64,9 +64,9 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
         .map(entry -> new VolumeContext(view, id, entry, users(view, id)));
   }
 
-  static List<User> users(SwarmView view, VolumeId id) {
+  static List<VolumeTask> users(SwarmView view, VolumeId id) {
     return view.shared().volumes().usersOf(id).stream()
-        .map(task -> new User(task, view.task(task).orElseThrow()))
+        .map(task -> new VolumeTask(task, view.task(task).orElseThrow()))
         .filter(user -> user.task().isRunnable())
         .sorted(Comparator.comparingLong(user -> user.entry().createdIndex()))
         .toList();
@@ -80,7 +80,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
     return view.node(node).map(Versioned::value);
   }
 
-  boolean isLost(NodeId node) {
+  boolean isDownOrRemoved(NodeId node) {
     return node(node).map(Node::isDown).orElse(true);
   }
 
@@ -90,11 +90,11 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
   }
 
   /** Returns the live node that can unmount: the attached one, or its host after a rejoin. */
-  Optional<NodeId> unmountingNode(Attachment attachment) {
+  Optional<NodeId> nodeAbleToUnmount(Attachment attachment) {
     return Volumes.unmountingNode(view, volume(), attachment);
   }
 
-  boolean hasGrant(User user) {
+  boolean hasGrant(VolumeTask user) {
     return volume()
         .attachmentOn(user.node())
         .filter(it -> it.acceptsTasks() && it.hasGrantFor(user.id()))
@@ -111,7 +111,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
    * volume that needs fencing is detached only if its driver can cut a node off ({@code detaches}).
    * A swarm that has not adopted the default {@code VOLUME_FENCING} trusts every driver to do that.
    */
-  Optional<Instant> releaseAt(Attachment attachment) {
+  Optional<Instant> autoDetachTime(Attachment attachment) {
     Instant since =
         node(attachment.node())
             .map(Node::updatedAt)
@@ -119,7 +119,8 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
             .orElse(attachment.since());
     Map<String, String> labels =
         node(attachment.node()).map(node -> node.spec().labels()).orElse(Map.of());
-    return DetachPolicy.detachDelay(volume().spec(), labels, !view.has(Default.VOLUME_FENCING))
+    return DetachPolicy.detachDelay(
+            volume().spec(), labels, !view.hasAdopted(Default.VOLUME_FENCING))
         .filter(_ -> volume().detaches() || !volume().mode().needsFencing())
         .map(since::plus);
   }
@@ -129,7 +130,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
    *
    * @param node a node on which a leftover mount also counts as attached; null for none
    */
-  Optional<VolumeContext> removedDuplicate(@Nullable NodeId node) {
+  Optional<VolumeContext> attachedPredecessor(@Nullable NodeId node) {
     return view.shared().volumes().predecessorsWithSameData(id).stream()
         .flatMap(other -> of(view, other).stream())
         .filter(

@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
  * at most one call in flight on the leader and one on each node, and never waits for another
  * volume. Not thread-safe.
  *
- * <p>A call on the leader starts only after leadership is confirmed, and is aborted {@link #LEASE}
- * after that check began. So all calls of earlier leaders are over one lease into this term. Until
- * then, no volume or attachment from before this term is deleted or detached, because an earlier
- * leader's attach could complete afterwards. An epoch is the serial number of an attachment.
+ * <p>A call on the leader starts only after leadership is confirmed, and is aborted {@link
+ * #CALL_TIMEOUT} after that check began. So all calls of earlier leaders are over one lease into
+ * this term. Until then, no volume or attachment from before this term is deleted or detached,
+ * because an earlier leader's attach could complete afterwards. An epoch is the serial number of an
+ * attachment.
  */
 public final class VolumeLoop {
   /** The timeout of a call on the leader; the same as in Swarm. */
-  public static final Duration LEASE = Duration.ofSeconds(15);
+  public static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration BASE_BACKOFF = Duration.ofMillis(250);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
@@ -90,7 +91,7 @@ public final class VolumeLoop {
     }
     boolean isDestructive = call.step() == VolumeStep.DETACH || call.step() == VolumeStep.DELETE;
     return isDestructive && call.epoch() <= epochsAtTermStart.getOrDefault(call.volume(), -1L)
-        ? LEASE
+        ? CALL_TIMEOUT
         : Duration.ZERO;
   }
 

@@ -7,7 +7,7 @@ import io.skep.model.spec.TaskState;
 import io.skep.model.spec.TaskStatus;
 import io.skep.orchestrator.Plan;
 import io.skep.orchestrator.PlannedCommand;
-import io.skep.orchestrator.volume.VolumeContext.User;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,24 +46,25 @@ final class VolumePlanBuilder {
   }
 
   /** Stops a task in a way that does not count against its restart policy. */
-  void interrupt(User user, String error, long cause) {
+  void interrupt(VolumeTask user, String error, long cause) {
     if (ended.add(user.id())) {
       setStatus(user, TaskState.SHUTDOWN, TaskStatus.INTERRUPTED, error, cause);
     }
   }
 
-  void reject(User user, String message, String error, long cause) {
+  void reject(VolumeTask user, String message, String error, long cause) {
     if (ended.add(user.id())) {
       setStatus(user, TaskState.REJECTED, message, error, cause);
     }
   }
 
-  void setStatus(User user, TaskState state, @Nullable String message, String error, long cause) {
+  void setStatus(
+      VolumeTask user, TaskState state, @Nullable String message, String error, long cause) {
     TaskStatus before = user.task().status();
     TaskStatus status =
         new TaskStatus(now, state, message, error, before.containerStatus(), before.portStatus());
     commands.add(
-        new PlannedCommand.ToTask(user.id(), new TaskCommand.SettleTaskStatus(status), cause));
+        new PlannedCommand.ToTask(user.id(), new TaskCommand.SetTaskStatus(status), cause));
   }
 
   void add(VolumeContext context, VolumeCommand command, long cause) {

@@ -34,13 +34,13 @@ public final class VolumePlanner implements Planner<VolumeId> {
           .forEach(user -> builder.interrupt(user, "its volume was removed", user.entry().index()));
       return builder.build();
     }
-    TaskStatusPlan users = new TaskStatusPlan(context, builder);
-    context.users().forEach(users::stopIfVolumeLost);
+    TaskStatusPlan statusPlan = new TaskStatusPlan(context, builder);
+    context.users().forEach(statusPlan::stopIfVolumeLost);
     if (!context.volume().suspended()) { // suspended: the swarm was restored
       context.volume().attachments().forEach(new AttachmentPlan(context, builder)::plan);
       new GrantPlan(context, builder).plan();
     }
-    context.users().forEach(users::reportWait); // in the status of waiting tasks
+    context.users().forEach(statusPlan::reportWait); // in the status of waiting tasks
     return builder.build();
   }
 

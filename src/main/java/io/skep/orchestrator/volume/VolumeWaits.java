@@ -9,7 +9,7 @@ import io.skep.model.ServiceId;
 import io.skep.model.VolumeId;
 import io.skep.model.volume.DetachPolicy;
 import io.skep.model.volume.TaskVolume;
-import io.skep.orchestrator.volume.VolumeContext.User;
+import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -38,7 +38,9 @@ public final class VolumeWaits {
     List<String> all = new ArrayList<>();
     // A null node selects the faults of the volume itself.
     volume.faultOn(null).ifPresent(fault -> all.add(failureMessage(fault, "")));
-    context.removedDuplicate(null).ifPresent(twin -> all.add(duplicateMessage(twin)));
+    context
+        .attachedPredecessor(null)
+        .ifPresent(predecessor -> all.add(duplicateMessage(predecessor)));
     volume.attachments().forEach(each -> problem(context, each).ifPresent(all::add));
     return all;
   }
@@ -54,14 +56,14 @@ public final class VolumeWaits {
         .flatMap(each -> VolumeContext.of(view, each.id()).stream())
         .flatMap(
             context ->
-                onLeaving(context, node).stream()
+                waitAfterLeaving(context, node).stream()
                     .map(why -> "waits for volume " + context.volume().name() + ": " + why))
         .findFirst();
   }
 
-  private static Optional<String> onLeaving(VolumeContext context, NodeId node) {
+  private static Optional<String> waitAfterLeaving(VolumeContext context, NodeId node) {
     Volume volume = context.volume();
-    if (context.isLost(node) && volume.mode().needsFencing()) {
+    if (context.isDownOrRemoved(node) && volume.mode().needsFencing()) {
       return volume
           .attachmentOn(node)
           .filter(Attachment::mayHaveAccess)
@@ -74,39 +76,41 @@ public final class VolumeWaits {
   }
 
   /** Returns why a task cannot start; empty if it waits for an earlier one of its volumes. */
-  static Optional<String> of(VolumeContext context, User user) {
-    for (TaskVolume each : user.task().volumes()) {
+  static Optional<String> of(VolumeContext context, VolumeTask volumeTask) {
+    for (TaskVolume each : volumeTask.task().volumes()) {
       if (each.id().equals(context.id())) {
-        return reason(context, user)
+        return reason(context, volumeTask)
             .map(why -> "waiting for volume " + context.volume().name() + ": " + why);
       }
-      if (VolumeContext.of(context.view(), each.id()).flatMap(it -> reason(it, user)).isPresent()) {
+      if (VolumeContext.of(context.view(), each.id())
+          .flatMap(it -> reason(it, volumeTask))
+          .isPresent()) {
         break;
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<String> reason(VolumeContext context, User user) {
+  private static Optional<String> reason(VolumeContext context, VolumeTask volumeTask) {
     Volume volume = context.volume();
     if (volume.suspended()) {
       return volume.whyUnavailable().map(why -> "it " + why);
     }
-    if (context.hasGrant(user)) {
-      Attachment own = volume.attachmentOn(user.node()).orElseThrow();
+    if (context.hasGrant(volumeTask)) {
+      Attachment own = volume.attachmentOn(volumeTask.node()).orElseThrow();
       return problem(context, own).or(() -> progressMessage(own));
     }
-    Attachment.Host host = context.host(user.node()).orElse(null);
+    Attachment.Host host = context.host(volumeTask.node()).orElse(null);
     if (host == null) {
       return Optional.of("its node has lost driver " + volume.spec().driver());
     }
     return context
-        .removedDuplicate(user.node())
+        .attachedPredecessor(volumeTask.node())
         .map(VolumeWaits::duplicateMessage)
         .or(
             () ->
                 volume
-                    .conflictingAttachment(host, user.task().writesTo(context.id()))
+                    .conflictingAttachment(host, volumeTask.task().writesTo(context.id()))
                     .map(
                         blocking ->
                             problem(context, blocking)
@@ -115,48 +119,51 @@ public final class VolumeWaits {
   }
 
   /** Whether the volume fails for a reason specific to the task's node. */
-  static boolean failsOnItsNode(VolumeContext context, User user) {
-    return context.hasGrant(user)
-        ? context.volume().faultOn(user.node()).isPresent()
-        : context.host(user.node()).isEmpty();
+  static boolean failsOnItsNode(VolumeContext context, VolumeTask volumeTask) {
+    return context.hasGrant(volumeTask)
+        ? context.volume().faultOn(volumeTask.node()).isPresent()
+        : context.host(volumeTask.node()).isEmpty();
   }
 
-  private static String duplicateMessage(VolumeContext twin) {
+  private static String duplicateMessage(VolumeContext predecessor) {
     return "the volume of this name that was removed by force is still attached to "
-        + twin.volume().attachments().stream()
+        + predecessor.volume().attachments().stream()
             .map(each -> each.host().hostname())
             .collect(Collectors.joining(", "));
   }
 
   private static Optional<String> problem(VolumeContext context, Attachment attachment) {
     String host = attachment.host().hostname();
-    if (attachment.phase() == Phase.UNMOUNTING && context.unmountingNode(attachment).isEmpty()) {
+    if (attachment.phase() == Phase.UNMOUNTING && context.nodeAbleToUnmount(attachment).isEmpty()) {
       return Optional.of(lostNodeMessage(context, attachment));
     }
     return context.volume().faultOn(attachment.node()).map(fault -> failureMessage(fault, host));
   }
 
   private static String failureMessage(VolumeFault fault, String host) {
-    return "cannot " + fault.step().describe(host) + ": " + fault.error();
+    return "cannot " + fault.step().describe(host) + ": " + fault.newestError();
   }
 
   private static String lostNodeMessage(VolumeContext context, Attachment attachment) {
     Volume volume = context.volume();
     String host = attachment.host().hostname();
     String state = context.node(attachment.node()).isPresent() ? "down" : "removed";
-    String manual =
+    String manualRemedy =
         "%s; if %s is off, run: skep volume release %s %s"
             .formatted(
-                whyNotDetached(volume), host, volume.listed() ? volume.name() : context.id(), host);
+                whyNotDetached(volume),
+                host,
+                volume.holdsItsName() ? volume.name() : context.id(),
+                host);
     return "it %s attached to %s (%s), and %s"
         .formatted(
             attachment.presumed() ? "may be" : "is",
             host,
             state,
             context
-                .releaseAt(attachment)
+                .autoDetachTime(attachment)
                 .map(at -> "will be detached at " + at.truncatedTo(ChronoUnit.SECONDS))
-                .orElse(manual));
+                .orElse(manualRemedy));
   }
 
   private static String whyNotDetached(Volume volume) {

@@ -25,7 +25,7 @@ public sealed interface SecretAnswer {
     /** Returns the error for creating a secret with this driver, worded as in Docker Swarm. */
     public SpecFault toSpecFault(String driver) {
       String quoted = "plugin " + SpecFaults.quoted(driver);
-      return SpecFault.unknown(
+      return SpecFault.withoutCode(
           equals(DISABLED)
               ? "plugin " + driver + " found but disabled"
               : quoted + " " + (equals(MISSING) ? "not found" : reason));

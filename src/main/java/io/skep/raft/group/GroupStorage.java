@@ -65,13 +65,13 @@ public final class GroupStorage {
    * snapshot). The log begins after the Raft index {@code checkpoint}, with a term above {@code
    * term}. {@code address} is the member's host and port, for others that join later.
    */
-  public static void create(Path groupDir, String self, String address, long term, long checkpoint)
-      throws IOException {
+  public static void create(
+      Path groupDir, String selfId, String address, long term, long checkpoint) throws IOException {
     var currentDir = Files.createDirectories(groupDir.resolve("current"));
     RaftMetadataFiles.replace(
         RaftMetadataFiles.metaFile(currentDir), RaftMetadataFiles.encodeMeta(term, ""));
     ForcedConfiguration.write(
-        RaftPeer.newBuilder().setId(self).setAddress(address).build(),
+        RaftPeer.newBuilder().setId(selfId).setAddress(address).build(),
         currentDir,
         LogInspection.inspect(currentDir),
         checkpoint);

@@ -18,7 +18,7 @@ public record PeerActivity(String self, long timeoutMillis) {
   /** A member is responsive if it has responded within a quarter of the timeout. */
   private static final int RESPONSIVE_DIVISOR = 4;
 
-  public List<Manager> members(ManagerGroup group) throws IOException {
+  public List<Manager> allMembers(ManagerGroup group) throws IOException {
     var leader = group.info().getLeaderId();
     var silenceMillis = millisSinceResponse(group);
     return group.peers().stream()
@@ -29,7 +29,7 @@ public record PeerActivity(String self, long timeoutMillis) {
                     peer.getAddress(),
                     peer.getId().equals(leader),
                     reachability(peer, silenceMillis)))
-        .sorted((one, other) -> one.id().compareTo(other.id()))
+        .sorted((member, other) -> member.id().compareTo(other.id()))
         .toList();
   }
 
@@ -41,17 +41,19 @@ public record PeerActivity(String self, long timeoutMillis) {
   public List<Manager> responsiveMembers(ManagerGroup group) throws IOException {
     var silenceMillis = millisSinceResponse(group);
     var others =
-        members(group).stream()
-            .filter(one -> !one.id().equals(self) && one.reachability() == Reachability.REACHABLE)
+        allMembers(group).stream()
+            .filter(
+                member ->
+                    !member.id().equals(self) && member.reachability() == Reachability.REACHABLE)
             .sorted(
                 Comparator.comparingLong(
-                    one -> silenceMillis.getOrDefault(one.id(), Long.MAX_VALUE)))
+                    member -> silenceMillis.getOrDefault(member.id(), Long.MAX_VALUE)))
             .toList();
     var responsive =
         others.stream()
             .filter(
-                one ->
-                    silenceMillis.getOrDefault(one.id(), Long.MAX_VALUE)
+                member ->
+                    silenceMillis.getOrDefault(member.id(), Long.MAX_VALUE)
                         <= timeoutMillis / RESPONSIVE_DIVISOR)
             .toList();
     return responsive.isEmpty() ? others.stream().limit(1).toList() : responsive;
@@ -69,7 +71,9 @@ public record PeerActivity(String self, long timeoutMillis) {
     var role = group.info().getRoleInfoProto();
     var silenceMillis = new HashMap<String, Long>();
     if (role.hasLeaderInfo()) {
-      role.getLeaderInfo().getFollowerInfoList().forEach(one -> putSilence(one, silenceMillis));
+      role.getLeaderInfo()
+          .getFollowerInfoList()
+          .forEach(member -> putSilence(member, silenceMillis));
     } else if (role.hasFollowerInfo()) {
       putSilence(role.getFollowerInfo().getLeaderInfo(), silenceMillis);
     }
@@ -82,8 +86,8 @@ public record PeerActivity(String self, long timeoutMillis) {
 
   /** Whether this member is a leader with a majority, or has recently heard from such a leader. */
   public boolean hasQuorum(ManagerGroup group) throws IOException {
-    var members = members(group);
-    var leader = members.stream().filter(Manager::leads).findFirst();
+    var members = allMembers(group);
+    var leader = members.stream().filter(Manager::isLeader).findFirst();
     if (leader.isEmpty() || !group.isAlive()) {
       return false;
     }
@@ -91,7 +95,7 @@ public record PeerActivity(String self, long timeoutMillis) {
       return leader.get().reachability() == Reachability.REACHABLE;
     }
     long reachable =
-        members.stream().filter(one -> one.reachability() == Reachability.REACHABLE).count();
+        members.stream().filter(member -> member.reachability() == Reachability.REACHABLE).count();
     return reachable > members.size() / 2;
   }
 }

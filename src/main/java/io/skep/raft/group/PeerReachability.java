@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerReachability {
   private final Map<String, Long> reachableSince = new ConcurrentHashMap<>();
 
-  void update(List<Manager> members, long nowNanos) {
+  void recordReachable(List<Manager> members, long nowNanos) {
     var reachable =
         members.stream().filter(PeerReachability::isReachable).map(Manager::id).toList();
     reachableSince.keySet().retainAll(reachable);
@@ -24,13 +24,14 @@ final class PeerReachability {
   /** The reachable members except the leader, starting with the one reachable the longest. */
   List<Manager> mostStableFirst(List<Manager> members) {
     return members.stream()
-        .filter(one -> !one.leads() && isReachable(one))
+        .filter(member -> !member.isLeader() && isReachable(member))
         .sorted(
-            Comparator.comparingLong(one -> reachableSince.getOrDefault(one.id(), Long.MAX_VALUE)))
+            Comparator.comparingLong(
+                member -> reachableSince.getOrDefault(member.id(), Long.MAX_VALUE)))
         .toList();
   }
 
-  private static boolean isReachable(Manager one) {
-    return one.reachability() == Reachability.REACHABLE;
+  private static boolean isReachable(Manager member) {
+    return member.reachability() == Reachability.REACHABLE;
   }
 }

@@ -45,7 +45,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private final Supplier<@Nullable ManagerGroup> currentMember;
 
   private final PeerActivity peerActivity;
-  private final CompletableFuture<Void> removed = new CompletableFuture<>();
+  private final CompletableFuture<Void> removedFromGroup = new CompletableFuture<>();
   private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
   private final PeerReachability peerReachability = new PeerReachability();
   private final ExecutorService notifyExecutor = singleThread("skep-managers");
@@ -77,13 +77,13 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   @Override
-  public String self() {
+  public String selfId() {
     return self;
   }
 
   @Override
   public List<Manager> members() {
-    return queryOrDefault(List.of(), peerActivity::members);
+    return queryOrDefault(List.of(), peerActivity::allMembers);
   }
 
   @Override
@@ -173,7 +173,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   @Override
   public CompletionStage<Void> removed() {
-    return removed.minimalCompletionStage();
+    return removedFromGroup.minimalCompletionStage();
   }
 
   @Override
@@ -223,7 +223,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   public void onRemoved() {
-    removed.complete(null);
+    removedFromGroup.complete(null);
   }
 
   @Override
@@ -246,7 +246,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
           boolean wasSuspended = time - lastPollNanos > pollInterval.toNanos() + SUSPENSION_NANOS;
           lastPollNanos = time;
           var snapshot = new GroupSnapshot(leader(), members(), hasQuorum());
-          peerReachability.update(snapshot.members(), time);
+          peerReachability.recordReachable(snapshot.members(), time);
           updateSoleLeaderTerm(snapshot);
           if (!snapshot.hasQuorum()) {
             stepDown(snapshot);

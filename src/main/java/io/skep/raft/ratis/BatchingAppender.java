@@ -153,7 +153,7 @@ final class BatchingAppender extends GrpcLogAppender {
 
   @Override
   public GrpcServicesImpl getServerRpc() {
-    return (GrpcServicesImpl) JointElections.unwrap(getServer().getRaftServer());
+    return (GrpcServicesImpl) JointElections.transportOf(getServer().getRaftServer());
   }
 
   @Override

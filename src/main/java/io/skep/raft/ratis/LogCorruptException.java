@@ -5,19 +5,19 @@ import java.nio.file.Path;
 /** Thrown when the Raft log is damaged. Starting anyway would lose acknowledged writes. */
 public final class LogCorruptException extends RuntimeException {
   private final transient Path file;
-  private final long offset;
+  private final long byteOffset;
 
-  public LogCorruptException(Path file, long offset, String problem) {
-    super(file + " is corrupt at offset " + offset + ": " + problem);
+  public LogCorruptException(Path file, long byteOffset, String problem) {
+    super(file + " is corrupt at offset " + byteOffset + ": " + problem);
     this.file = file;
-    this.offset = offset;
+    this.byteOffset = byteOffset;
   }
 
   public Path file() {
     return file;
   }
 
-  public long offset() {
-    return offset;
+  public long byteOffset() {
+    return byteOffset;
   }
 }

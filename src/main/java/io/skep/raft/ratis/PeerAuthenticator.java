@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * the log, remove another member's group and delete its directory.
  */
 final class PeerAuthenticator implements ServerInterceptor {
-  private final String self;
+  private final String selfId;
   private final TransportSecurity.Peers peers;
 
-  PeerAuthenticator(String self, TransportSecurity.Peers peers) {
-    this.self = self;
+  PeerAuthenticator(String selfId, TransportSecurity.Peers peers) {
+    this.selfId = selfId;
     this.peers = peers;
   }
 
@@ -86,7 +86,7 @@ final class PeerAuthenticator implements ServerInterceptor {
       if (!refused
           && peers.isAuthorized(member)
           && isSentBy(member, message)
-          && isAddressedTo(self, message)) {
+          && isAddressedTo(selfId, message)) {
         super.onMessage(message);
       } else if (!refused) {
         refused = true;
@@ -112,10 +112,10 @@ final class PeerAuthenticator implements ServerInterceptor {
    * Whether a message is addressed to this member, or to nobody. A member that has taken over
    * another's IP address must not respond in its place, or it would count twice for a majority.
    */
-  static boolean isAddressedTo(String self, Object message) {
+  static boolean isAddressedTo(String selfId, Object message) {
     RaftRpcRequestProto request = header(message);
     String recipient = request == null ? "" : request.getReplyId().toStringUtf8();
-    return recipient.isEmpty() || recipient.equals(self);
+    return recipient.isEmpty() || recipient.equals(selfId);
   }
 
   private static @Nullable RaftRpcRequestProto header(Object message) {

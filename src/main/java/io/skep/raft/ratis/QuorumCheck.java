@@ -155,12 +155,12 @@ public final class QuorumCheck {
   }
 
   private boolean isSentAfterStart(
-      LogAppender appender, long callId, @Nullable AppenderPosition positionsAtStart) {
-    if (positionsAtStart == null || !positionsAtStart.appender().equals(appender)) {
+      LogAppender appender, long callId, @Nullable AppenderPosition start) {
+    if (start == null || !start.appender().equals(appender)) {
       return appender.equals(
           appenders.get(appender.getFollowerId())); // the appender is newer than the check
     }
-    return appender.getCallIdComparator().compare(callId, positionsAtStart.nextCallId()) >= 0;
+    return appender.getCallIdComparator().compare(callId, start.nextCallId()) >= 0;
   }
 
   private boolean isMajority(Set<RaftPeerId> confirmedBy) {

@@ -37,7 +37,7 @@ public final class RaftMetadataFiles {
   private static final long TERM_MARGIN = 1_000;
 
   private final Path directory;
-  private final Map<String, FileTime> copiedVersions = new HashMap<>();
+  private final Map<String, FileTime> modifiedTimesOfCopies = new HashMap<>();
 
   /** Manages the files in Ratis's directory {@code current}. */
   public RaftMetadataFiles(Path directory) {
@@ -58,9 +58,9 @@ public final class RaftMetadataFiles {
     var file = directory.resolve(name);
     try {
       var modifiedTime = Files.getLastModifiedTime(file);
-      if (!modifiedTime.equals(copiedVersions.get(name)) && isComplete(file)) {
+      if (!modifiedTime.equals(modifiedTimesOfCopies.get(name)) && isComplete(file)) {
         replace(directory.resolve(name + ".kept"), Files.readAllBytes(file));
-        copiedVersions.put(name, modifiedTime);
+        modifiedTimesOfCopies.put(name, modifiedTime);
       }
     } catch (IOException e) {
       // The file does not exist yet or the disk is full. The old copy stays until the next call.
@@ -75,7 +75,7 @@ public final class RaftMetadataFiles {
    * @param newestTerm the latest term that this process has seen, -1 if it has just started
    * @throws LogCorruptException if there is no copy
    */
-  public void repair(long newestTerm, String self) throws IOException {
+  public void repair(long newestTerm, String memberId) throws IOException {
     var configuration = directory.resolve(CONFIGURATION);
     if (Files.exists(configuration) && !isComplete(configuration)) {
       replace(configuration, readCopy(configuration));
@@ -85,7 +85,7 @@ public final class RaftMetadataFiles {
     if (Files.exists(meta) && !isComplete(meta)) {
       long copiedTerm = parseTerm(new String(readCopy(meta), StandardCharsets.UTF_8)).getAsLong();
       long term = newestTerm >= copiedTerm ? newestTerm : copiedTerm + TERM_MARGIN;
-      replace(meta, encodeMeta(term, self));
+      replace(meta, encodeMeta(term, memberId));
       LOG.warn("{} was incomplete, as after a full disk; continuing in term {}", meta, term);
     }
   }

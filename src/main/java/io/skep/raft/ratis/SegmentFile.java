@@ -88,10 +88,10 @@ final class SegmentFile {
    * Whether the damage at {@code offset} can result from a torn (interrupted) last write: bytes may
    * be missing (truncated or still zero) but not different, and no complete record may follow.
    */
-  boolean isTornAt(int offset, long expectedIndex) {
+  boolean isTornAt(int offset, long expectedRaftIndex) {
     if (hasValidRecordAfter(offset)
         || isOnlySizeDamaged(offset)
-        || !beginsAsEntry(offset, expectedIndex)) {
+        || !beginsAsEntry(offset, expectedRaftIndex)) {
       return false;
     }
     var size = sizeAt(offset);

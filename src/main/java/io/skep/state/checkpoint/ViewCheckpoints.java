@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Periodically writes the view (the swarm's state) to a checkpoint file as the event log grows.
  *
  * <p>The files are a cache: anything missing is computed from the log. Files of another {@link
- * #FOLD} version, damaged files, and files that do not match the log are deleted. They are
+ * #VIEW_VERSION} version, damaged files, and files that do not match the log are deleted. They are
  * encrypted like the events. Thread-safe.
  */
 public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
@@ -46,7 +46,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
    * The version of the rules that compute views from events. Raised only by a release that computes
    * a different view from the same events, so that other upgrades need not replay the log.
    */
-  static final String FOLD = "fold-3";
+  static final String VIEW_VERSION = "fold-3";
 
   /** How long startup waits for a journal database that has not responded yet. */
   private static final Duration JOURNAL_TIMEOUT = Duration.ofSeconds(10);
@@ -70,7 +70,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   @FunctionalInterface
   public interface Listener {
     /** Called after each write, with the previous checkpoint's index or 0. Must return quickly. */
-    void written(long previousIndex, SwarmView view);
+    void onCheckpoint(long previousIndex, SwarmView view);
   }
 
   /**
@@ -113,7 +113,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       Limits limits,
       BooleanSupplier sideEffectsDone)
       throws IOException {
-    Path versionDirectory = directory.resolve(FOLD);
+    Path versionDirectory = directory.resolve(VIEW_VERSION);
     Files.createDirectories(versionDirectory);
     ViewCheckpoints checkpoints =
         new ViewCheckpoints(versionDirectory, log, cipher, limits, sideEffectsDone);
@@ -243,7 +243,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       Long previousIndex = files.lowerKey(file.index());
       files.put(file.index(), file);
       thinOut();
-      listener.written(previousIndex == null ? 0 : previousIndex, view);
+      listener.onCheckpoint(previousIndex == null ? 0 : previousIndex, view);
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "checkpoint {} could not be written; starts take longer: {}", file.path(), e.toString());

@@ -40,7 +40,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("homes of volumes", hashEntries(view.shared().homes().services())); // where each is
     parts.put("local volumes", hashEntries(view.shared().localVolumes().byName()));
     parts.put("node numbers", hashValue(view.shared().nodeNumbers()));
-    return new ViewDigest(FoldVersion.current(), parts);
+    return new ViewDigest(ViewCodeVersion.current(), parts);
   }
 
   /** Returns the names of the parts that differ; none if the versions differ. */

@@ -19,7 +19,7 @@ import io.skep.agent.host.TmpfsDirectory;
 import io.skep.agent.memory.Call.Operation;
 import io.skep.model.FormerNodes;
 import io.skep.model.NodeId;
-import io.skep.model.OneOff;
+import io.skep.model.OneOffNames;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.protocol.AssignedTask;
@@ -100,8 +100,8 @@ final class SingleWriterRuleTest extends AgentBench {
     AssignedTask oneOff =
         like(
             "s4",
-            OneOff.serviceId(db.serviceId(), new TaskId("s4")),
-            OneOff.serviceName("all"),
+            OneOffNames.serviceId(db.serviceId(), new TaskId("s4")),
+            OneOffNames.serviceName("all"),
             1,
             Tasks.NODE);
     try (TestDispatcher dispatcher = dispatcher().open(startFirst, otherSlot, otherService)) {
@@ -168,7 +168,8 @@ final class SingleWriterRuleTest extends AgentBench {
 
   @Test
   void aContainerWithClusterVolumesIsLeftToTheLeader() {
-    Map<String, String> labels = Map.of(TaskLabels.NODE_ID, "former", TaskLabels.VOLUMES, "v1");
+    Map<String, String> labels =
+        Map.of(TaskLabels.NODE_ID, "former", TaskLabels.CLUSTER_VOLUMES, "v1");
     SingleWriterRule rule = new SingleWriterRule(_ -> false, Set.of("former"));
 
     assertThat(rule.isLeftOver(new ContainerSummary("c1", "db.1.a", "db", labels, true, Set.of())))
@@ -181,7 +182,7 @@ final class SingleWriterRuleTest extends AgentBench {
     HostDaemons ours = new HostDaemons(Tasks.NODE, TmpfsDirectory.at(memory), () -> false);
     assertThat(ours.isLive(other.value())).isFalse();
     try (EngineCalls calls = new EngineCalls(1, 1)) {
-      var _ = calls.runUnbounded(theirs::holdLock);
+      var _ = calls.runWithoutLimits(theirs::holdLock);
       await().until(() -> ours.isLive(other.value()));
     }
     await().until(() -> !seesLive(memory, other));
@@ -193,9 +194,9 @@ final class SingleWriterRuleTest extends AgentBench {
     HostDaemons first = new HostDaemons(other, TmpfsDirectory.at(memory), () -> false);
     HostDaemons later = new HostDaemons(Tasks.NODE, TmpfsDirectory.at(memory), () -> false);
     try (EngineCalls calls = new EngineCalls(1, 1)) {
-      var _ = calls.runUnbounded(first::holdLock);
+      var _ = calls.runWithoutLimits(first::holdLock);
       await().until(() -> seesLive(memory, other));
-      var _ = calls.runUnbounded(later::holdLock);
+      var _ = calls.runWithoutLimits(later::holdLock);
       await().until(() -> Files.exists(memory.resolve(other + "/seen-by-" + Tasks.NODE)));
     }
     await().until(() -> !seesLive(memory, other) && !seesLive(memory, Tasks.NODE));

@@ -10,7 +10,8 @@ final class TaskPlanTest {
   void whatIsEnteredNeverGoesBackNorBeyondWhatIsWanted() {
     for (TaskState desired : TaskState.values()) {
       for (TaskState reached : TaskState.values()) {
-        if (TaskPlan.next(desired, reached) instanceof TaskPlan.Enter(TaskState to, String words)) {
+        if (TaskPlan.next(desired, reached)
+            instanceof TaskPlan.EnterState(TaskState to, String words)) {
           assertThat(to).isGreaterThan(reached);
           assertThat(words).isNotEmpty();
           if (to == TaskState.STARTING) {
@@ -33,9 +34,9 @@ final class TaskPlanTest {
   void aTaskWaitsAtReadyUntilItIsWantedToRun() {
     assertThat(TaskPlan.next(TaskState.READY, TaskState.READY)).isInstanceOf(TaskPlan.Idle.class);
     assertThat(TaskPlan.next(TaskState.RUNNING, TaskState.READY))
-        .isEqualTo(new TaskPlan.Enter(TaskState.STARTING, "starting"));
+        .isEqualTo(new TaskPlan.EnterState(TaskState.STARTING, "starting"));
     assertThat(TaskPlan.next(TaskState.COMPLETE, TaskState.READY))
-        .isEqualTo(new TaskPlan.Enter(TaskState.STARTING, "starting"));
+        .isEqualTo(new TaskPlan.EnterState(TaskState.STARTING, "starting"));
   }
 
   @Test

@@ -90,7 +90,7 @@ final class VolumeFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "{", "null", "{}", "[1]", "\0\0\0"})
   void aDamagedMarkCostsNoData(String damaged) throws IOException {
-    Files.writeString(folder.resolve("db").resolve(VolumeFiles.MARK_FILE), damaged);
+    Files.writeString(folder.resolve("db").resolve(VolumeFiles.MARKER_FILE), damaged);
     assertThat(check(true).state()).isEqualTo(CopyState.FILLED);
   }
 

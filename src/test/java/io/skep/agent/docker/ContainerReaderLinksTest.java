@@ -17,7 +17,7 @@ final class ContainerReaderLinksTest {
         {"NetworkSettings":{"Networks":{"back":{"Links":["%s"]},"front":{"Links":null}}}}
         """
             .formatted(link);
-    assertThat(NetworkedReader.parseDetails(EngineApi.JSON.readTree(json)).links())
+    assertThat(NetworkedContainerReader.parseDetails(EngineApi.JSON.readTree(json)).links())
         .isEqualTo(Map.of(alias, "db", alias + ".back", "db.back"));
   }
 }

@@ -39,13 +39,13 @@ final class DefaultRouteTest {
   @Test
   void itComesBehindOverlaysOnlyWhereNoOtherNetworkHasADefaultRoute() {
     DefaultRoute overlay = new DefaultRoute(DefaultRoute.Kind.GATEWAY_NETWORK, 0);
-    assertThat(DefaultRoute.lowerIfHarmless(0, List.of(overlay))).isEqualTo(-1);
+    assertThat(DefaultRoute.lowerIfSameRoute(0, List.of(overlay))).isEqualTo(-1);
     assertThat(
-            DefaultRoute.lowerIfHarmless(
+            DefaultRoute.lowerIfSameRoute(
                 0, List.of(overlay, new DefaultRoute(DefaultRoute.Kind.OWN_GATEWAY, -1))))
         .isZero();
     assertThat(
-            DefaultRoute.lowerIfHarmless(
+            DefaultRoute.lowerIfSameRoute(
                 1, List.of(new DefaultRoute(DefaultRoute.Kind.GATEWAY_NETWORK, 1))))
         .isOne();
   }

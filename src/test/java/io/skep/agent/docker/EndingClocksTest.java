@@ -52,8 +52,8 @@ final class EndingClocksTest {
               + Stream.of(actions.split(" "))
                   .map(action -> action.isEmpty() ? " " : event("c", action))
                   .collect(Collectors.joining()));
-      EndingDetector endings =
-          new EndingDetector(api, InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z")));
+      ExitCauseDetector endings =
+          new ExitCauseDetector(api, InstantSource.fixed(Instant.parse("2026-01-01T12:00:00Z")));
       assertThat(
               endings
                   .detect(EngineApi.JSON.readTree(CONTAINER))

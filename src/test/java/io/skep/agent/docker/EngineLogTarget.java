@@ -57,6 +57,7 @@ public final class EngineLogTarget implements FuzzTarget {
     List<LogLine> arrived = new ArrayList<>();
     new LogProtocol.Reader(arrived::add).read(LogProtocol.line(new LogLine(stream, time, data)));
     requireEqual(arrived.getFirst().data(), data, "the manager gets the same bytes");
-    requireEqual(Instant.parse(GoTime.fixed(arrived.getFirst().time())), time, "and the same time");
+    requireEqual(
+        Instant.parse(GoTime.formatFixed(arrived.getFirst().time())), time, "and the same time");
   }
 }

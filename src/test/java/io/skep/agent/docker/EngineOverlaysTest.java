@@ -131,7 +131,7 @@ final class EngineOverlaysTest {
     String gateway = network("docker_gwbridge").at("/IPAM/Config/0/Gateway").asText();
     assertThat(inside("published", "ip route")).contains("default via " + gateway + " ");
     NetworkedContainer seen = engine.networkedContainers().getFirst();
-    assertThat(seen.addresses()).containsOnlyKeys("webid", NetworkEngine.MESH);
+    assertThat(seen.addresses()).containsOnlyKeys("webid", NetworkEngine.MESH_NETWORK_ID);
     assertThat(seen.resolver()).isEqualTo("10.0.1.1");
     assertThat(seen.nameservers()).containsExactly("192.0.2.53");
 

@@ -42,7 +42,7 @@ final class StoppingEngineTest {
     server.start();
     try (DockerEngine engine =
         new DockerEngine(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()))) {
-      assertThatThrownBy(() -> engine.ending("c"))
+      assertThatThrownBy(() -> engine.terminationCause("c"))
           .hasFieldOrPropertyWithValue(
               "kind", ends ? EngineException.Kind.UNAVAILABLE : EngineException.Kind.REFUSED);
       if (ends) {

@@ -25,7 +25,7 @@ final class TaskLabelsTest {
     "copy, aaa,"
   })
   void onlyTheNameTellsOfAReuse(String name, String task, String firstTask) {
-    Map<String, String> current = TaskLabels.current(name, LABELS);
+    Map<String, String> current = TaskLabels.withCurrentTask(name, LABELS);
     assertThat(current.get(TaskLabels.TASK_ID)).isEqualTo(task);
     assertThat(current.get(TaskLabels.FIRST_TASK_ID)).isEqualTo(firstTask);
   }

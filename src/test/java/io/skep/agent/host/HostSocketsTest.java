@@ -2,7 +2,7 @@ package io.skep.agent.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.model.spec.SocketLabels;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.container.BindOptions;
 import io.skep.model.spec.container.Mount;
 import java.nio.file.Path;
@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which mounts of a task lead to its own socket of the API. */
 final class HostSocketsTest {
-  private static final SocketLabels PLAIN = new SocketLabels(false, null);
+  private static final DockerSocketLabels PLAIN = new DockerSocketLabels(false, null);
   private static final HostSockets HOST =
       new HostSockets(Path.of("/srv/engine.sock"), List.of(Path.of("/run/skep/skep.sock")), true);
 
-  private static List<Mount> mounts(HostSockets host, SocketLabels labels, Mount... written) {
+  private static List<Mount> mounts(HostSockets host, DockerSocketLabels labels, Mount... written) {
     return host.redirectMounts(List.of(written), labels, () -> Path.of("/own"));
   }
 
@@ -36,7 +36,7 @@ final class HostSocketsTest {
     "/var/run/skep/skep.sock, false, viewer, /own",
   })
   void onlyTheSourceChanges(String source, boolean engine, String role, String mounted) {
-    assertThat(mounts(HOST, new SocketLabels(engine, role), Mount.bind(source, "/s", true)))
+    assertThat(mounts(HOST, new DockerSocketLabels(engine, role), Mount.bind(source, "/s", true)))
         .containsExactly(Mount.bind(mounted, "/s", true));
   }
 

@@ -56,7 +56,7 @@ final class WaitingTaskTest extends AgentBench {
             q.resendInterval(),
             q.maxBatchSize(),
             q.describeInterval(),
-            q.sweepInterval(),
+            q.listInterval(),
             q.engineGrace(),
             q.minRetryDelay(),
             q.maxRetryDelay(),
@@ -171,7 +171,7 @@ final class WaitingTaskTest extends AgentBench {
   void aTaskEndsWithItsContainerThoughTheEngineCannotSayWhy() {
     Engine clueless =
         answering(
-            "ending",
+            "terminationCause",
             () -> {
               throw EngineException.refused("since cannot be after until");
             });

@@ -41,12 +41,14 @@ final class CleanupRoundTest {
 
   @Test
   void aRoundThatIsInterruptedSavesWhatItHasLearned() {
-    node.images.ledger().forget("v1", Instant.MAX);
+    node.images.pulledImages().forget("v1", Instant.MAX);
     Thread.currentThread().interrupt();
-    node.images.ledger().save();
+    node.images.pulledImages().save();
     assertThat(Thread.interrupted()).isTrue();
     node.restart();
-    assertThat(node.images.ledger().all()).extracting(each -> each.id()).containsExactly("v2");
+    assertThat(node.images.pulledImages().all())
+        .extracting(each -> each.id())
+        .containsExactly("v2");
   }
 
   @Test
@@ -106,7 +108,7 @@ final class CleanupRoundTest {
         });
     assertThat(node.recorded).contains("v1");
     assertThat(node.stored).containsOnlyKeys("v1");
-    assertThat(node.images.ledger().get("v1")).isPresent();
+    assertThat(node.images.pulledImages().get("v1")).isPresent();
   }
 
   @Test
@@ -153,6 +155,7 @@ final class CleanupRoundTest {
     var all =
         ConfigFactory.parseString("skep.image-cleanup." + line)
             .withFallback(ConfigFactory.defaultReference());
-    assertThatThrownBy(() -> CleanupSettings.of(all)).hasMessageContaining(line + " (expected: ");
+    assertThatThrownBy(() -> ImageCleanupSettings.of(all))
+        .hasMessageContaining(line + " (expected: ");
   }
 }

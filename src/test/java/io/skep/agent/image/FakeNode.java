@@ -87,7 +87,7 @@ final class FakeNode implements ImageStore, CleanupSwarm {
 
   private CleanupRound newRound() {
     var settings =
-        new CleanupSettings(
+        new ImageCleanupSettings(
             true, new CleanupRule(85, 75), 3, Duration.ofMinutes(1), Optional.empty());
     return new CleanupRound(settings, images, this, this, this::disk);
   }

@@ -179,7 +179,7 @@ final class LackOfRoomTest {
     }
 
     @Override
-    public Source open(PinnedImage image, boolean exported) throws IOException {
+    public ImageSource open(PinnedImage image, boolean exported) throws IOException {
       throw new IOException("it has no image");
     }
   }

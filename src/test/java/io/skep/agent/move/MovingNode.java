@@ -30,7 +30,7 @@ final class MovingNode implements AutoCloseable {
   }
 
   VolumeFiles files() {
-    return moves.data().files();
+    return moves.expectedVolumes().files();
   }
 
   Path data(String volume) {

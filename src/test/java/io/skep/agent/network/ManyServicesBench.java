@@ -160,7 +160,7 @@ public final class ManyServicesBench {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "isLocal" -> true;
-                  case "forwardsForSwarm" -> false;
+                  case "forwardsIpv6ForSwarm" -> false;
                   case "networkedContainers" -> containers;
                   case "containers" -> Set.of();
                   case "watchNetworks" -> {

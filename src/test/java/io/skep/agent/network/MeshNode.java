@@ -5,8 +5,8 @@ import io.skep.agent.network.datapath.BareHost;
 import io.skep.agent.network.datapath.DesiredNetworks;
 import io.skep.agent.network.datapath.Gateways;
 import io.skep.agent.network.datapath.KernelReconciler;
-import io.skep.agent.network.datapath.Mesh;
 import io.skep.agent.network.datapath.NodeLayout;
+import io.skep.agent.network.datapath.RoutingMesh;
 import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
 import io.skep.agent.network.datapath.Tunnel;
 import io.skep.agent.network.datapath.TunnelKeys;
@@ -47,14 +47,14 @@ public final class MeshNode implements AutoCloseable {
   public List<String> align(NetworkState state) throws Exception {
     return host.call(
         () -> {
-          ports.reserve(Mesh.publishedPorts(state));
+          ports.reserve(RoutingMesh.publishedPorts(state));
           Peer self = state.nodes().get(id);
-          Mesh mesh = new Mesh(new Endpoints(state), self, containers, ports::owns);
+          RoutingMesh mesh = new RoutingMesh(new Endpoints(state), self, containers, ports::owns);
           return write(
               new DesiredNetworks(
                   Tunnel.NONE,
                   List.of(mesh.device(self.address())),
-                  Map.of(new TableRef(0, Mesh.TABLE), mesh.table(NodeLayout.NONE, 4789)),
+                  Map.of(new TableRef(0, RoutingMesh.TABLE), mesh.table(NodeLayout.NONE, 4789)),
                   Map.of(),
                   true,
                   Set.of(),

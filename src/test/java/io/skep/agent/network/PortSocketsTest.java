@@ -23,10 +23,10 @@ final class PortSocketsTest {
         port = server.getLocalPort();
         server.accept().close();
         assertThat(client.getInputStream().read()).isNegative();
-        assertThat(sockets.execute("*tcp/" + port + "/")).as("while it listens").isEqualTo("0");
+        assertThat(sockets.executeLine("*tcp/" + port + "/")).as("while it listens").isEqualTo("0");
       }
-      assertThat(sockets.execute("+tcp/" + port + "/")).as("if it may restart").isEqualTo("0");
-      assertThat(sockets.execute("*tcp/" + port + "/")).isEqualTo("1");
+      assertThat(sockets.executeLine("+tcp/" + port + "/")).as("if it may restart").isEqualTo("0");
+      assertThat(sockets.executeLine("*tcp/" + port + "/")).isEqualTo("1");
       assertThatThrownBy(() -> new ServerSocket(port, 1, HERE).close())
           .isInstanceOf(BindException.class);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class JitteredBackoffTest {
-  private static final Frame.Pace SLOWEST = Frame.Pace.of(10_000);
+  private static final Frame.Pace SLOWEST = Frame.Pace.forNodeCount(10_000);
 
   private final JitteredBackoff pauses =
       new JitteredBackoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(1));

@@ -35,7 +35,13 @@ final class VolumeUsersTest {
     return engine.create(
         Requests.container(
             task,
-            Map.of(TaskLabels.TASK_ID, task, TaskLabels.NODE_ID, node, TaskLabels.VOLUMES, volumes),
+            Map.of(
+                TaskLabels.TASK_ID,
+                task,
+                TaskLabels.NODE_ID,
+                node,
+                TaskLabels.CLUSTER_VOLUMES,
+                volumes),
             Specs.replicated("db", 1).image("db").build().taskTemplate().containerSpec()));
   }
 

@@ -32,7 +32,9 @@ public final class EventsOfRoutes {
             .collect(Collectors.toSet());
     return RouteRule.ALL.stream()
         .filter(
-            rule -> Set.of(RecordingMode.EVENTS, RecordingMode.EITHER).contains(rule.recording()))
+            rule ->
+                Set.of(RecordingMode.BY_EVENTS, RecordingMode.BY_EVENTS_OR_NODE)
+                    .contains(rule.recording()))
         .filter(rule -> !seen.contains(rule))
         .map(rule -> rule.method() + " /" + String.join("/", rule.path().segments()))
         .toList();

@@ -133,7 +133,8 @@ final class RecordedRoutesTest {
                 .filter(rule -> !Set.of("GET", "HEAD").contains(rule.method()))
                 .filter(
                     rule ->
-                        Set.of(RecordingMode.READ, RecordingMode.STEP).contains(rule.recording()))
+                        Set.of(RecordingMode.PLAIN_READ, RecordingMode.PART_OF_RECORDED)
+                            .contains(rule.recording()))
                 .map(RouteRule::operation))
         .containsOnly(
             "auth",
@@ -165,13 +166,13 @@ final class RecordedRoutesTest {
             .asText();
     List<String> causes = new ArrayList<>();
     for (RouteRule rule : RouteRule.ALL) {
-      if (Set.of(RecordingMode.EVENTS, RecordingMode.READ, RecordingMode.STEP)
+      if (Set.of(RecordingMode.BY_EVENTS, RecordingMode.PLAIN_READ, RecordingMode.PART_OF_RECORDED)
               .contains(rule.recording())
           || OWN_TESTS.contains(path(rule))) {
         continue;
       }
       for (LocalDaemon node :
-          rule.kind().isShared() || path(rule).startsWith("/skep")
+          rule.kind().isSwarmScoped() || path(rule).startsWith("/skep")
               ? List.of(manager)
               : List.of(manager, worker)) {
         String object = rule.kind() == Kind.SERVICE ? web : node == manager ? "here" : "there";

@@ -131,7 +131,7 @@ final class EventStreamTest {
                 EventFilter.Category.ALL),
             eventHistory);
     return new EventStream(
-        new Audit(eventHistory, log.view(), log::lastIndex),
+        new AuditSource(eventHistory, log.view(), log::lastIndex),
         filter,
         new EventVisibility(HistoryVisibility.ALL, id -> EntityEvents.of(List.of())),
         ForkJoinPool.commonPool());

@@ -26,7 +26,7 @@ public final class EventSpanTarget implements FuzzTarget {
   @Override
   public boolean accepts(byte[] input) {
     try {
-      EventSpan span = EventSpan.of(Query.parse(new String(input, ISO_8859_1)));
+      EventTimeRange span = EventTimeRange.of(Query.parse(new String(input, ISO_8859_1)));
       require(
           !span.isPast(span.since().orElse(Instant.MIN)), "a span does not end before it begins");
       return true;

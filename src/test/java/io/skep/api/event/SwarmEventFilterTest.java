@@ -66,17 +66,18 @@ final class SwarmEventFilterTest {
 
   @Test
   void secondsMayHaveAFraction() {
-    EventSpan span = EventSpan.of(Query.parse("since=1795250946.000000005&until=1795250947.5"));
+    EventTimeRange span =
+        EventTimeRange.of(Query.parse("since=1795250946.000000005&until=1795250947.5"));
     assertThat(span.since()).contains(Instant.ofEpochSecond(1795250946, 5));
     assertThat(span.until()).contains(Instant.ofEpochSecond(1795250947, 500_000_000));
   }
 
   @Test
   void aSpanTheWrongWayRoundIsRefused() {
-    assertThatThrownBy(() -> EventSpan.of(Query.parse("since=5&until=3")))
+    assertThatThrownBy(() -> EventTimeRange.of(Query.parse("since=5&until=3")))
         .isInstanceOf(ApiException.class)
         .hasMessage("`since` time (5) cannot be after `until` time (3)");
-    assertThatThrownBy(() -> EventSpan.of(Query.parse("since=x")))
+    assertThatThrownBy(() -> EventTimeRange.of(Query.parse("since=x")))
         .hasMessage("strconv.ParseInt: parsing \"x\": invalid syntax");
   }
 }

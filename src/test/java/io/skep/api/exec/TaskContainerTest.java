@@ -8,8 +8,8 @@ import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -145,7 +145,7 @@ final class TaskContainerTest {
     task("t2", 1, THERE, "bbbb", TaskState.RUNNING);
     task("t3", 2, HERE, "cccc", TaskState.COMPLETE);
     task("t4", 3, HERE, "dddd", TaskState.RUNNING);
-    world.task("t4", new DesireTaskState(TaskState.REMOVE));
+    world.task("t4", new SetDesiredState(TaskState.REMOVE));
 
     assertThat(TaskContainer.current(world.view(), SERVICE))
         .extracting(TaskContainer::id)
@@ -159,7 +159,7 @@ final class TaskContainerTest {
             ComposeLabels.SERVICE, "db",
             ComposeLabels.ONE_OFF, oneOff);
     return new ComposeStacks(world.view())
-        .successorOf(new HostContainer("0123", "old", labels, false, created));
+        .replacingService(new HostContainer("0123", "old", labels, false, created));
   }
 
   @Test

@@ -106,7 +106,7 @@ final class LinearizableReadsTest {
   private CompletableFuture<String> read(LinearizableReads linearizableReads) {
     return linearizableReads
         .answer(request(Map.of()), here)
-        .thenApply(answer -> ((ApiResponse.Whole) answer.body()).bytes().utf8String())
+        .thenApply(answer -> ((ApiResponse.InMemory) answer.body()).bytes().utf8String())
         .toCompletableFuture();
   }
 

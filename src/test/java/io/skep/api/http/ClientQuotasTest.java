@@ -29,7 +29,7 @@ final class ClientQuotasTest {
           nanos::get);
 
   private Optional<Limit> connect(Principal client, boolean local) {
-    return all.connect(client, local).excess().map(Exceeded::limit);
+    return all.connect(client, local).exceededLimit().map(Exceeded::limit);
   }
 
   @Test

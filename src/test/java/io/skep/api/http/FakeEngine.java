@@ -75,7 +75,7 @@ public final class FakeEngine implements AutoCloseable {
     /** Reads until the peer closes the connection. */
     public String rest() throws IOException {
       Bytes.Collected text = new Bytes.Collected();
-      input.copyRest(text);
+      input.copyUntilEnd(text);
       return text.text();
     }
   }

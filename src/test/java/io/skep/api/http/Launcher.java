@@ -1,7 +1,7 @@
 package io.skep.api.http;
 
-import io.skep.api.proxy.DowngradedRoutes;
 import io.skep.api.proxy.EngineProxy;
+import io.skep.api.proxy.OldEngineRoutes;
 import io.skep.api.system.NoSwarm;
 import io.skep.api.system.SystemRoutes;
 import io.skep.model.data.SparedVolumes;
@@ -29,7 +29,7 @@ final class Launcher {
     Router.Builder routes = Router.builder();
     SystemRoutes.add(
         routes, engineProxy, NoSwarm.info(), NoSwarm.events(), "dev", Clock.systemUTC());
-    DowngradedRoutes.add(
+    OldEngineRoutes.add(
         routes,
         engineProxy,
         list -> list,

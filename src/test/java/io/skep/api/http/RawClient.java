@@ -78,7 +78,7 @@ public final class RawClient implements AutoCloseable {
   /** Reads until the server closes the connection. */
   public String rest() throws IOException {
     Bytes.Collected text = new Bytes.Collected();
-    input.copyRest(text);
+    input.copyUntilEnd(text);
     return text.text();
   }
 

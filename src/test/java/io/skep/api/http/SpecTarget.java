@@ -106,7 +106,7 @@ public final class SpecTarget implements FuzzTarget {
     for (IpamPool pool : spec.pools() == null ? List.<IpamPool>of() : spec.pools()) {
       requireEqual(
           InetAddress.ofLiteral(pool.withGateway().gateway()).getAddress().length,
-          IpBlock.first(pool.subnet()).length,
+          IpBlock.firstAddress(pool.subnet()).length,
           "a gateway has the IP version of its subnet");
     }
     requireSameAgain(spec, NetworkSpec.class);

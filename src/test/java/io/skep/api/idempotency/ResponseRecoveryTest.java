@@ -45,7 +45,7 @@ final class ResponseRecoveryTest {
     logged(50, "config|c9", "m1-7", new ServiceRemoved());
     ApiResponse answer = find("POST", "/configs/create", "m1-7");
     assertThat(answer.status()).isEqualTo(201);
-    assertThat(((ApiResponse.Whole) answer.body()).bytes().utf8String()).contains("c9");
+    assertThat(((ApiResponse.InMemory) answer.body()).bytes().utf8String()).contains("c9");
   }
 
   @Test

@@ -294,7 +294,7 @@ final class AnswersTest {
             .map(task -> "once.1." + task.path("ID").asText())
             .findFirst()
             .orElseThrow();
-    containers.write(container, true, "out of luck\n".getBytes(StandardCharsets.UTF_8));
+    containers.writeOutput(container, true, "out of luck\n".getBytes(StandardCharsets.UTF_8));
     assertThat(api.get(SKEP + "/services/once/lines").path("lines")).hasSize(1);
     containers.crash(container, 3);
     await().until(() -> !api.get(SKEP + "/services/once/output").at("/tasks/0/lines").isEmpty());
@@ -411,7 +411,8 @@ final class AnswersTest {
     api.post(SKEP + "/data/prune?dryRun=true", "{'service':'db'}");
     api.get(SKEP + "/data?sizes=true");
     api.post(data + "return", "{'to':'" + from + "'}");
-    await().until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
+    await()
+        .until(() -> containers.volumeUsers("rows").stream().anyMatch(VolumeSurvey.User::running));
     await().until(() -> manager.skep("data", "move", "--yes", "db").exit() == 0);
     api.post(data + "return", "{'to':'" + from + "'}");
     await()
@@ -470,7 +471,8 @@ final class AnswersTest {
   }
 
   private void loseVolume() throws IOException {
-    await().until(() -> containers.users("rows").stream().anyMatch(VolumeSurvey.User::running));
+    await()
+        .until(() -> containers.volumeUsers("rows").stream().anyMatch(VolumeSurvey.User::running));
     Files.writeString(folder.resolve("volumes/rows/_data/table"), "two");
     await()
         .until(
@@ -480,7 +482,7 @@ final class AnswersTest {
                     .asText()
                     .equals("filled"));
     scaleWithPolicy(0, "never");
-    await().until(() -> containers.users("rows").isEmpty());
+    await().until(() -> containers.volumeUsers("rows").isEmpty());
     containers.volumes().removeIfUnused("rows");
     await().until(() -> api.get(SKEP + "/data?service=db").toString().contains("lacks its data"));
   }

@@ -21,14 +21,14 @@ final class EngineClientTest {
     try (FakeEngine engine = FakeEngine.start(folder)) {
       engine.does(conversation -> conversation.answer(400, "too large"));
 
-      EngineClient.Answer answer = send(engine);
+      EngineClient.Response answer = send(engine);
 
       assertThat(answer.head().status()).isEqualTo(400);
       assertThat(answer.body().utf8String()).isEqualTo("too large");
     }
   }
 
-  private static EngineClient.Answer send(FakeEngine engine) throws Exception {
+  private static EngineClient.Response send(FakeEngine engine) throws Exception {
     return await(
         new EngineClient(engine.address())
             .send("POST", "/networks/create", Headers.NONE, ByteString.fromArray(new byte[LARGE])));

@@ -60,7 +60,7 @@ final class StockCliTest {
   private static void add(Router.Builder routes, EngineProxy engineProxy) {
     SwarmInfo swarm = NoSwarm.info();
     SystemRoutes.add(routes, engineProxy, swarm, NoSwarm.events(), "test", Clock.systemUTC());
-    DowngradedRoutes.add(
+    OldEngineRoutes.add(
         routes,
         engineProxy,
         list -> list,

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.api.GoldenSwarm;
-import io.skep.api.NativeRoutes;
-import io.skep.api.audit.Audit;
+import io.skep.api.SkepApiRoutes;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.gate.SwarmLifecycle;
 import io.skep.api.http.Facade;
@@ -50,21 +50,21 @@ final class SubscriptionRoutesTest {
   @TempDir private Path folder;
 
   private final SwarmLifecycle lifecycle = GoldenSwarm.founded();
-  private final ActiveSwarm swarm = lifecycle.manager().orElseThrow();
+  private final ActiveSwarm swarm = lifecycle.activeSwarm().orElseThrow();
   private FakeEngine engine;
   private Facade facade;
 
   @BeforeEach
   void start() throws IOException {
     InMemoryLog log = new InMemoryLog((InMemoryCommands) swarm.commands());
-    Audit audit = new Audit(new EventHistory(log), swarm.view(), log::lastIndex);
+    AuditSource audit = new AuditSource(new EventHistory(log), swarm.view(), log::lastIndex);
     engine = FakeEngine.start(folder);
     facade =
         Facade.start(
             folder,
             engine.address(),
             (routes, local) -> {
-              NativeRoutes.add(routes, lifecycle, Duration.ofHours(24), Runnable::run);
+              SkepApiRoutes.add(routes, lifecycle, Duration.ofHours(24), Runnable::run);
               new AuditRoutes(lifecycle, () -> Optional.of(audit), Runnable::run).addTo(routes);
             });
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skep.api.GoldenSwarm;
-import io.skep.api.NativeRoutes;
+import io.skep.api.SkepApiRoutes;
 import io.skep.api.http.Facade;
 import io.skep.api.http.FakeEngine;
 import io.skep.api.http.RawClient;
@@ -72,7 +72,7 @@ final class TokenRoutesTest {
         folder,
         engine.address(),
         (routes, local) ->
-            NativeRoutes.add(routes, GoldenSwarm.founded(), Duration.ofHours(24), Runnable::run));
+            SkepApiRoutes.add(routes, GoldenSwarm.founded(), Duration.ofHours(24), Runnable::run));
   }
 
   private static RawClient.Answer send(Facade facade, String method, String path, String body)

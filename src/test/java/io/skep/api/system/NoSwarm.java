@@ -50,7 +50,7 @@ public final class NoSwarm {
       }
 
       @Override
-      public Source<SwarmEvent, NotUsed> following(Optional<Instant> since) {
+      public Source<SwarmEvent, NotUsed> follow(Optional<Instant> since) {
         return Source.never();
       }
     };

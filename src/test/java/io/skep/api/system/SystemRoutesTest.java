@@ -93,7 +93,7 @@ final class SystemRoutesTest {
         }
 
         @Override
-        public Source<SwarmEvent, NotUsed> following(Optional<Instant> since) {
+        public Source<SwarmEvent, NotUsed> follow(Optional<Instant> since) {
           if (since.equals(Optional.of(SLOW))) {
             return Source.single(CREATED).concat(Source.never());
           }

@@ -46,7 +46,8 @@ final class LogPageTest {
       LogPage.Lines page = read(before, "", limit);
       assertThat(page.lines()).hasSizeBetween(1, limit);
       all.addAll(0, page.lines().stream().map(NewestLines.Line::text).toList());
-      before = page.older() == null ? null : LogPage.Cursor.parse(page.older().toString());
+      before =
+          page.olderCursor() == null ? null : LogPage.Cursor.parse(page.olderCursor().toString());
     }
     assertThat(all)
         .hasSize(2 * LINES)
@@ -61,8 +62,8 @@ final class LogPageTest {
   void aSearchReachesTheFirstLine() {
     LogPage.Lines page = read(LogPage.Cursor.END, "A LINE 0.", 2);
     assertThat(page.lines()).extracting(NewestLines.Line::text).containsExactly("a Line 0.");
-    assertThat(page.older()).isNull();
-    assertThat(page.missing()).isEqualTo(Map.of(LOST, "its node is down"));
+    assertThat(page.olderCursor()).isNull();
+    assertThat(page.readErrors()).isEqualTo(Map.of(LOST, "its node is down"));
   }
 
   @Test

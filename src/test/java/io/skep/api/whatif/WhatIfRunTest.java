@@ -11,8 +11,8 @@ import io.skep.simulation.Simulation;
 import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import io.skep.testdata.Seeds;
-import io.skep.whatif.Changes;
 import io.skep.whatif.RecordedPeriod;
+import io.skep.whatif.WhatIfChanges;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
@@ -38,9 +38,12 @@ final class WhatIfRunTest {
   void theNextQuestionIsAnsweredOnceTheClientOfTheFirstIsGone() {
     CountDownLatch refused = new CountDownLatch(1);
     AtomicLong read = new AtomicLong();
-    WhatIfRun first = WhatIfRun.start(time(endless(refused, read)), Changes.NONE, Limits.DEFAULT);
+    WhatIfRun first =
+        WhatIfRun.start(time(endless(refused, read)), WhatIfChanges.NONE, Limits.DEFAULT);
     assertThatThrownBy(
-            () -> WhatIfRun.start(time(Collections.emptyIterator()), Changes.NONE, Limits.DEFAULT))
+            () ->
+                WhatIfRun.start(
+                    time(Collections.emptyIterator()), WhatIfChanges.NONE, Limits.DEFAULT))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("another what-if is being answered");
 
@@ -50,7 +53,8 @@ final class WhatIfRunTest {
         .ignoreException(ApiException.class)
         .until(
             () ->
-                WhatIfRun.start(time(Collections.emptyIterator()), Changes.NONE, Limits.DEFAULT)
+                WhatIfRun.start(
+                        time(Collections.emptyIterator()), WhatIfChanges.NONE, Limits.DEFAULT)
                     != null);
     assertThat(read.get()).isBetween(1L, Limits.DEFAULT.max(Limit.WHAT_IF_EVENTS) - 1);
   }

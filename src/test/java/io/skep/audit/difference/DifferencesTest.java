@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.NetworkSpec;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.ServiceSpec;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A changed variable once printed the same cut-off JSON before and after. */
 final class DifferencesTest {
-  private static final Differences MASKED = new Differences(id -> "net-" + id, Masking.ON);
+  private static final Differences MASKED = new Differences(id -> "net-" + id, SecretMasking.ON);
   private static final String SHOP =
       """
       {"Name":"shop","Labels":{"team":"a"},"Mode":{"Replicated":{"Replicas":2}},
@@ -88,7 +88,7 @@ final class DifferencesTest {
   void credentialsAreShownIfAsked() throws IOException {
     assertThat(
             Difference.summary(
-                Differences.of(Masking.OFF)
+                Differences.of(SecretMasking.OFF)
                     .between(json(SHOP), json(SHOP.replace("=old", "=new")))))
         .isEqualTo("env DB_PASSWORD old -> new");
   }

@@ -17,7 +17,7 @@ public final class LogRoot {
     CompactRange tree = CompactRange.empty();
     for (long last = log.lastIndex(); tree.size() < last; ) {
       int count = (int) Math.min(TilePath.WIDTH, last - tree.size());
-      new LogPages(log).read(tree.size() + 1, count, event -> tree.append(event.leaf()));
+      new LogPages(log).read(tree.size() + 1, count, event -> tree.append(event.leafHash()));
     }
     return tree.root();
   }

@@ -25,7 +25,7 @@ import io.skep.model.NodeId;
 import io.skep.model.Principal;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.image.PullFailure;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
@@ -135,7 +135,7 @@ final class CauseReportTest {
         log.view().current(),
         chain,
         index -> eventHistory.viewBefore(log.view(), index),
-        Masking.ON);
+        SecretMasking.ON);
   }
 
   @Test
@@ -273,7 +273,7 @@ final class CauseReportTest {
         new NodeStatusChanged(
             new NodeStatus(
                 NodeState.UNKNOWN,
-                "its daemon was stopped; " + NodeStatus.TASKS_KEPT_SUFFIX,
+                "its daemon was stopped; " + NodeStatus.DAEMON_DOWN_SUFFIX,
                 null)),
         COMMAND);
     assertThat(

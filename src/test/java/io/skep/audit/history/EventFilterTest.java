@@ -173,7 +173,10 @@ final class EventFilterTest {
   private List<Long> shown(Query query) {
     EventHistory eventHistory = new EventHistory(log);
     EventFilter filter = new EventFilter(query, eventHistory);
-    return eventHistory.after(0, 100).stream().filter(filter).map(LoggedEvent::index).toList();
+    return eventHistory.eventsAfter(0, 100).stream()
+        .filter(filter)
+        .map(LoggedEvent::index)
+        .toList();
   }
 
   private static NodeJoined joined(String hostname) {

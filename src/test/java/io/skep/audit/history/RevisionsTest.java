@@ -40,7 +40,7 @@ final class RevisionsTest {
     assertThat(all).extracting(Revision::number).containsExactly(1L, 2L);
     assertThat(all).extracting(Revision::spec).containsExactly(ONE, TWO);
     assertThat(all).extracting(Revision::origin).containsExactly(Origin.CREATED, Origin.UPDATED);
-    assertThat(all).extracting(Revision::outcome).containsExactly(null, DONE);
+    assertThat(all).extracting(Revision::rolloutStatus).containsExactly(null, DONE);
     assertThat(all).extracting(Revision::index).containsExactly(10L, 20L);
   }
 
@@ -71,7 +71,7 @@ final class RevisionsTest {
             new ServiceRolledBack(ONE, TWO, BACK),
             new UpdateStatusChanged(DONE));
 
-    assertThat(all).extracting(Revision::outcome).containsExactly(null, BACK, DONE);
+    assertThat(all).extracting(Revision::rolloutStatus).containsExactly(null, BACK, DONE);
   }
 
   @Test

@@ -4,7 +4,7 @@ import static io.skep.entity.service.Automatic.Kind.RUN;
 import static io.skep.entity.service.Automatic.Kind.SCALING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.audit.history.RevisionPage.Line;
+import io.skep.audit.history.RevisionPage.Entry;
 import io.skep.audit.history.RevisionPage.Series;
 import io.skep.entity.service.Service;
 import io.skep.entity.service.ServiceDecider;
@@ -113,7 +113,7 @@ final class ServiceRevisionsTest {
       }
       events.retain(left);
       ServiceRevisions revisions = events.revisions();
-      List<Line> all = revisions.all().toList();
+      List<Entry> all = revisions.all().toList();
 
       assertThat(all)
           .extracting(line -> line.revision().number())
@@ -125,7 +125,7 @@ final class ServiceRevisionsTest {
                   .boxed()
                   .flatMap(number -> revisions.get(number).stream()))
           .as("seed %d", seed)
-          .containsExactlyElementsOf(all.stream().map(Line::revision).toList());
+          .containsExactlyElementsOf(all.stream().map(Entry::revision).toList());
       assertThat(pages(revisions, 7, false)).as("seed %d", seed).isEqualTo(all);
       assertThat(pages(revisions, 3, true).stream().flatMap(ServiceRevisionsTest::numbers))
           .as("seed %d", seed)
@@ -138,7 +138,7 @@ final class ServiceRevisionsTest {
     Service state = states.get(revision.number());
     assertThat(revision.spec()).isEqualTo(state.spec());
     assertThat(revision.registryAuth()).isEqualTo(state.registryAuth());
-    assertThat(revision.outcome()).isEqualTo(state.updateStatus());
+    assertThat(revision.rolloutStatus()).isEqualTo(state.updateStatus());
     if (revision.restoredRevision() != null) {
       assertThat(states.get(revision.restoredRevision()).spec()).isEqualTo(revision.spec());
     }
@@ -151,7 +151,7 @@ final class ServiceRevisionsTest {
     events.life.update().complete().automatically(RUN, 10_000).update().automatically(SCALING, 3);
     events.retain(left);
 
-    List<Line> lines = events.revisions().page(ALL, 50, true).lines().toList();
+    List<Entry> lines = events.revisions().page(ALL, 50, true).entries().toList();
 
     assertThat(lines)
         .extracting(line -> line.revision().number())
@@ -173,7 +173,7 @@ final class ServiceRevisionsTest {
 
     RevisionPage page = events.revisions().page(ALL, 10, true);
 
-    assertThat(page.lines()).hasSize(10);
+    assertThat(page.entries()).hasSize(10);
     assertThat(page.next()).hasValue(1_992);
     assertThat(events.revisions().get(3)).isPresent();
     assertThat(events.read).isLessThan(150);
@@ -198,7 +198,7 @@ final class ServiceRevisionsTest {
 
     RevisionPage page = events.revisions().page(ALL, 50, true);
 
-    Line line = page.lines().findFirst().orElseThrow();
+    Entry line = page.entries().findFirst().orElseThrow();
     assertThat(line.revision().automatic()).isEqualTo(RUN);
     assertThat(numbers(line)).hasSize(ServiceRevisions.MAX_UNMARKED_PER_PAGE + 9);
     assertThat(page.next()).hasValue(line.series().first());
@@ -217,21 +217,21 @@ final class ServiceRevisionsTest {
 
     assertThat(pages(revisions, 50, true).getLast().revision())
         .returns(7L, Revision::number)
-        .returns(null, Revision::outcome);
+        .returns(null, Revision::rolloutStatus);
     assertThat(ServiceRevisions.of(events, SwarmView.empty(), ID)).isEmpty();
   }
 
-  private static List<Line> pages(ServiceRevisions revisions, int limit, boolean fold) {
-    List<Line> lines = new ArrayList<>();
+  private static List<Entry> pages(ServiceRevisions revisions, int limit, boolean fold) {
+    List<Entry> lines = new ArrayList<>();
     for (OptionalLong next = OptionalLong.of(ALL); next.isPresent(); ) {
       RevisionPage page = revisions.page(next.getAsLong(), limit, fold);
-      lines.addAll(0, page.lines().toList());
+      lines.addAll(0, page.entries().toList());
       next = page.next();
     }
     return lines;
   }
 
-  private static Stream<Long> numbers(Line line) {
+  private static Stream<Long> numbers(Entry line) {
     long last = line.revision().number();
     return LongStream.rangeClosed(line.series() == null ? last : line.series().first(), last)
         .boxed();

@@ -12,7 +12,7 @@ import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.model.NodeId;
 import io.skep.model.ServiceId;
@@ -62,7 +62,7 @@ final class ViewDiffTest {
         .service("s1", new UpdateService(Specs.service("web", 2), 1))
         .service("s3", new RemoveService())
         .service("s4", new CreateService(Specs.service("new", 1)))
-        .task("t1", new DesireTaskState(TaskState.SHUTDOWN));
+        .task("t1", new SetDesiredState(TaskState.SHUTDOWN));
     run("t2", "n2");
 
     List<Change> changes = ViewDiff.of(before, world.view());

@@ -49,9 +49,9 @@ final class KeptOutputTest {
     KeptOutput kept = failing(NONE, 1, 5000, 1);
     assertThat(minutes(kept))
         .containsExactly(5000, 4999, 4998, 4997, 4996, 4995, 4994, 4993, 4992, 1);
-    assertThat(kept.needs(failure(4000, 1))).isFalse();
-    assertThat(kept.needs(failure(5000, 1))).isFalse();
-    assertThat(kept.needs(failure(5001, 1))).isTrue();
+    assertThat(kept.lacksOutputOf(failure(4000, 1))).isFalse();
+    assertThat(kept.lacksOutputOf(failure(5000, 1))).isFalse();
+    assertThat(kept.lacksOutputOf(failure(5001, 1))).isTrue();
   }
 
   @Test
@@ -67,7 +67,7 @@ final class KeptOutputTest {
     KeptOutput removed = copy.cleared(START);
     assertThat(removed.merge(copy).entries()).isEmpty();
     assertThat(copy.merge(removed).entries()).isEmpty();
-    assertThat(removed.needs(failure(2, 1))).isFalse();
+    assertThat(removed.lacksOutputOf(failure(2, 1))).isFalse();
     assertThat(minutes(failing(removed, 4, 4, 1).merge(copy))).containsExactly(4);
   }
 

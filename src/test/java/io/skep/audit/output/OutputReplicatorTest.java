@@ -81,7 +81,7 @@ final class OutputReplicatorTest implements OtherManagers {
     away.add("c");
     lead("a");
     assertThat(stores.get("a").update(WEB, kept -> kept.cleared(TIME))).isTrue();
-    term.changed(WEB);
+    term.onLocalChange(WEB);
     assertThat(term.awaitReplicated(WEB, Wait.TIMEOUT)).contains(List.of(new NodeId("c")));
     assertThat(List.of(kept("a"), kept("b"), kept("c"))).containsExactly(0, 0, 1);
 

@@ -68,7 +68,7 @@ final class CosignatureMessageTest {
     for (String other :
         List.of(NOTE.replace("258", "259"), NOTE.replace("log", "gol"), "no checkpoint\n")) {
       assertThatThrownBy(() -> SignedNote.parse(other + line).signedBy(List.of(key)))
-          .isInstanceOf(ForgedException.class);
+          .isInstanceOf(VerificationException.class);
     }
   }
 

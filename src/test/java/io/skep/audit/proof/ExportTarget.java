@@ -98,12 +98,12 @@ public final class ExportTarget implements FuzzTarget {
   }
 
   @Override
-  public boolean accepts(byte[] input) throws IOException, ForgedException {
+  public boolean accepts(byte[] input) throws IOException, VerificationException {
     byte[] file = Inputs.isGzip(input) ? input : Inputs.gzip(input);
     try {
       ExportVerifier.verify(
           new ByteArrayInputStream(file), List.of(signer.verifier()), null, (done, all) -> {});
-    } catch (ForgedException refused) {
+    } catch (VerificationException refused) {
       return false;
     }
     List<ExportedEvent> read = new ArrayList<>();

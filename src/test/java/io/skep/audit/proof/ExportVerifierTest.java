@@ -112,12 +112,13 @@ final class ExportVerifierTest {
   }
 
   private static ExportVerifier.Verified verify(
-      List<String> lines, @Nullable KnownCheckpoint earlier) throws IOException, ForgedException {
+      List<String> lines, @Nullable KnownCheckpoint earlier)
+      throws IOException, VerificationException {
     return verify(zip(lines), earlier);
   }
 
   private static ExportVerifier.Verified verify(byte[] file, @Nullable KnownCheckpoint earlier)
-      throws IOException, ForgedException {
+      throws IOException, VerificationException {
     return ExportVerifier.verify(
         new ByteArrayInputStream(file),
         List.of(SIGNER.verifier()),
@@ -126,7 +127,7 @@ final class ExportVerifierTest {
   }
 
   private static AbstractThrowableAssert<?, ? extends Throwable> found(List<String> lines) {
-    return assertThatThrownBy(() -> verify(lines, null)).isInstanceOf(ForgedException.class);
+    return assertThatThrownBy(() -> verify(lines, null)).isInstanceOf(VerificationException.class);
   }
 
   /** Where the line of an event is. */
@@ -151,7 +152,7 @@ final class ExportVerifierTest {
   }
 
   @Test
-  void eventsWithoutContentAreCountedAndNeedARecord() throws IOException, ForgedException {
+  void eventsWithoutContentAreCountedAndNeedARecord() throws IOException, VerificationException {
     List<String> lines = lines();
     for (Logged emptied : List.of(EVENTS.getFirst(), EVENTS.getLast())) {
       lines.replaceAll(
@@ -287,10 +288,10 @@ final class ExportVerifierTest {
   void aDamagedFileIsFound() throws Exception {
     byte[] file = zip(lines());
     assertThatThrownBy(() -> verify(Arrays.copyOf(file, file.length / 2), null))
-        .isInstanceOf(ForgedException.class)
+        .isInstanceOf(VerificationException.class)
         .hasMessageStartingWith("the file is damaged or cut off after event ");
     assertThatThrownBy(() -> verify("text".getBytes(StandardCharsets.UTF_8), null))
-        .isInstanceOf(ForgedException.class)
+        .isInstanceOf(VerificationException.class)
         .hasMessageStartingWith("not an export of Skep");
     assertThatThrownBy(() -> verify(new byte[0], null))
         .hasMessage("not an export of Skep: the file is empty or too short");

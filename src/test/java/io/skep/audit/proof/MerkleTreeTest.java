@@ -135,7 +135,7 @@ final class MerkleTreeTest {
     switch (random.nextInt(3)) {
       case 0 -> other.add(at, Hash.EMPTY);
       case 1 -> other.subList(Math.min(at, Math.max(0, proof.size() - 1)), proof.size()).clear();
-      default -> other.replaceAll(hash -> Hash.node(hash, hash));
+      default -> other.replaceAll(hash -> Hash.ofChildren(hash, hash));
     }
     if (other.equals(proof)) {
       other.add(Hash.EMPTY);
@@ -166,7 +166,7 @@ final class MerkleTreeTest {
         while (half * 2 < size) {
           half *= 2;
         }
-        found = Hash.node(root(start, start + half), root(start + half, end));
+        found = Hash.ofChildren(root(start, start + half), root(start + half, end));
         known.put(List.of(start, end), found);
       }
       return found;

@@ -21,12 +21,12 @@ public final class ProofVerifier {
         return false;
       }
       if ((at & 1) == 1 || at == last) {
-        found = Hash.node(next, found);
+        found = Hash.ofChildren(next, found);
         int zeros = Long.numberOfTrailingZeros(at);
         at >>= zeros;
         last >>= zeros;
       } else {
-        found = Hash.node(found, next);
+        found = Hash.ofChildren(found, next);
       }
       at >>= 1;
       last >>= 1;
@@ -59,13 +59,13 @@ public final class ProofVerifier {
         return false;
       }
       if ((at & 1) == 1 || at == last) {
-        older = Hash.node(next, older);
-        newer = Hash.node(next, newer);
+        older = Hash.ofChildren(next, older);
+        newer = Hash.ofChildren(next, newer);
         int skipped = Long.numberOfTrailingZeros(at);
         at >>= skipped;
         last >>= skipped;
       } else {
-        newer = Hash.node(newer, next);
+        newer = Hash.ofChildren(newer, next);
       }
       at >>= 1;
       last >>= 1;

@@ -24,16 +24,17 @@ final class SignedNoteTest {
       new Checkpoint("skep/abc", 7, Hash.leaf(new byte[] {7}));
 
   @Test
-  void theExampleOfTheSpecificationIsVerified() throws ForgedException {
+  void theExampleOfTheSpecificationIsVerified() throws VerificationException {
     VerifierKey key = VerifierKey.parse(KEY);
     assertThat(key).hasToString(KEY);
     assertThat(SignedNote.parse(NOTE).signedBy(List.of(key))).containsExactly(key);
     SignedNote changed = SignedNote.parse(NOTE.replace("an example", "another"));
-    assertThatThrownBy(() -> changed.signedBy(List.of(key))).isInstanceOf(ForgedException.class);
+    assertThatThrownBy(() -> changed.signedBy(List.of(key)))
+        .isInstanceOf(VerificationException.class);
   }
 
   @Test
-  void aCheckpointIsReadAsItWasSigned() throws ForgedException {
+  void aCheckpointIsReadAsItWasSigned() throws VerificationException {
     SignedNote note = SignedNote.parse(CHECKPOINT.sign(SIGNER));
     assertThat(Checkpoint.of(note)).isEqualTo(CHECKPOINT);
     assertThat(note.signedBy(List.of(SIGNER.verifier()))).containsExactly(SIGNER.verifier());
@@ -41,7 +42,7 @@ final class SignedNoteTest {
   }
 
   @Test
-  void aKeyIsReadAsItWasWritten() throws ForgedException {
+  void aKeyIsReadAsItWasWritten() throws VerificationException {
     SignerKey read = SignerKey.parse(SIGNER.toText());
     SignedNote note = SignedNote.parse(CHECKPOINT.sign(read));
     assertThat(note.signedBy(List.of(SIGNER.verifier()))).hasSize(1);

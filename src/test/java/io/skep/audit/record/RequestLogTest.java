@@ -3,7 +3,7 @@ package io.skep.audit.record;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.audit.record.RecordDelivery.Undelivered;
+import io.skep.audit.record.RecordDelivery.DeliveryException;
 import io.skep.entity.request.RequestDecider;
 import io.skep.entity.request.RequestServed;
 import io.skep.entity.request.RequestState;
@@ -29,7 +29,7 @@ final class RequestLogTest {
 
   private final List<RequestRecord> received = new CopyOnWriteArrayList<>();
   private volatile Instant now = Instant.parse("2026-12-01T00:00:00Z");
-  private volatile Undelivered away = new Undelivered("no leader", false);
+  private volatile DeliveryException away = new DeliveryException("no leader", false);
   private volatile Optional<NodeId> node = Optional.of(new NodeId("n1"));
 
   @TempDir Path folder;
@@ -39,7 +39,7 @@ final class RequestLogTest {
         folder,
         () -> node,
         records -> {
-          Undelivered why = away;
+          DeliveryException why = away;
           if (why != null) {
             throw why;
           }
@@ -101,13 +101,13 @@ final class RequestLogTest {
 
   @Test
   void waitingIsATroubleAfterAMinuteButNotDuringAnUpgrade() {
-    away = RecordIntake.awaitingUpgrade();
+    away = AuditRecordWriter.awaitingUpgrade();
     try (RequestLog log = log(RequestLog.MAX_SPOOL_BYTES)) {
       log.add(stop("a", 204));
       log.awaitDelivery(Wait.TIMEOUT);
       now = now.plusSeconds(3600);
       assertThat(log.problem()).isEmpty();
-      away = new Undelivered("no leader", false);
+      away = new DeliveryException("no leader", false);
       log.awaitDelivery(Wait.TIMEOUT);
       assertThat(log.problem()).isEmpty();
       now = now.plusSeconds(60);

@@ -41,7 +41,7 @@ final class ReplayCheckTest {
     for (LoggedEvent event : random.world().log()) {
       log.write(event.persistenceId(), event.recorded().event(), Cause.command("1", "test"));
     }
-    events = new EventHistory(log).after(0, Integer.MAX_VALUE);
+    events = new EventHistory(log).eventsAfter(0, Integer.MAX_VALUE);
   }
 
   private SwarmView viewAt(int index) {
@@ -65,7 +65,7 @@ final class ReplayCheckTest {
       checkpoints.setListener(check);
       checkpoints.offer(second, Instant.EPOCH);
       await().until(() -> check.status().checks() == 1);
-      assertThat(check.status().events()).isEqualTo(second.index() - half);
+      assertThat(check.status().replayedEvents()).isEqualTo(second.index() - half);
       assertThat(checkpoints.newest().index())
           .isEqualTo(second.equals(viewAt((int) second.index())) ? second.index() : half);
       return check.status();

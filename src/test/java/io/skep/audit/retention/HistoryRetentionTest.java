@@ -180,7 +180,7 @@ final class HistoryRetentionTest {
 
   private SwarmView at(long index) {
     EventHistory history = new EventHistory(journal.log());
-    return new LiveView().at(index, after -> history.after(after, 1_000));
+    return new LiveView().at(index, after -> history.eventsAfter(after, 1_000));
   }
 
   private List<StoredEvent> all() {

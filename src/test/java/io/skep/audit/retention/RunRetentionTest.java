@@ -164,7 +164,8 @@ final class RunRetentionTest {
   /** Folds the stored events, as a manager does after a restart or when it joins. */
   private SwarmView replayed(SwarmView start) {
     EventHistory history = new EventHistory(journal.log());
-    return new LiveView().at(view.current().index(), start, after -> history.after(after, 1_000));
+    return new LiveView()
+        .at(view.current().index(), start, after -> history.eventsAfter(after, 1_000));
   }
 
   private List<Long> kept(String name) {

@@ -28,7 +28,8 @@ final class TimelineReaderTest {
   private TimelineReader after(long floor) {
     return new TimelineReader(
         log,
-        (index, known) -> known.applyAll(log.after(known.index(), (int) (index - known.index()))),
+        (index, known) ->
+            known.applyAll(log.eventsAfter(known.index(), (int) (index - known.index()))),
         new EventVisibility(HistoryVisibility.ALL, log::eventsOf),
         floor);
   }
@@ -95,7 +96,7 @@ final class TimelineReaderTest {
   private void served(String action, String image, String... details) {
     swarm
         .commands()
-        .request(
+        .idempotentRequest(
             "served" + index(),
             new RequestServed(
                 action,

@@ -92,7 +92,7 @@ final class AuditTrailTest {
     session = CassandraSessions.open(cassandra).toCompletableFuture().join();
     session.setSchemaMetadataEnabled(false); // Reloading it takes a second for each statement.
     // As a release has left it.
-    TrailSchema.statements(new TrailConfig(cassandra, Optional.empty(), true)).stream()
+    TrailSchema.statements(new AuditTrailConfig(cassandra, Optional.empty(), true)).stream()
         .filter(statement -> !statement.contains(".audit_log"))
         .forEach(session::execute);
   }
@@ -190,7 +190,7 @@ final class AuditTrailTest {
 
     commands.cluster(new ClusterCommand.StartBranch(new Branch("drill", 1, true)), meta);
     new TrailWriter(
-            new TrailConfig(cassandra, Optional.empty(), true),
+            new AuditTrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(commands),
             view,
             InstantSource.fixed(NOON),
@@ -213,7 +213,7 @@ final class AuditTrailTest {
       create(another, "other" + i, NOON.plusSeconds(i + 100), Cause.command("r", "test"));
     }
     new TrailWriter(
-            new TrailConfig(cassandra, Optional.empty(), true),
+            new AuditTrailConfig(cassandra, Optional.empty(), true),
             new InMemoryLog(another),
             others,
             InstantSource.fixed(NOON),
@@ -253,7 +253,8 @@ final class AuditTrailTest {
     var untouched =
         CassandraConfig.of(
             ConfigFactory.parseString("skep.cassandra.create-schema = off").withFallback(settings));
-    AuditTrail before = trail(new TrailConfig(untouched.withLongTimeout(), Optional.empty(), true));
+    AuditTrail before =
+        trail(new AuditTrailConfig(untouched.withLongTimeout(), Optional.empty(), true));
     lead(before);
     await().until(() -> progress() == 70);
     before.stop();
@@ -269,7 +270,7 @@ final class AuditTrailTest {
   @Test
   void withoutWideTablesNoPartitionOutgrowsItsLimit() {
     writeMany((int) TrailTables.EVENTS_PER_PARTITION + 10);
-    AuditTrail bounded = trail(new TrailConfig(cassandra, Optional.empty(), false));
+    AuditTrail bounded = trail(new AuditTrailConfig(cassandra, Optional.empty(), false));
     lead(bounded);
     awaitFound("part = 1", 11);
     awaitFound("part = 0", (int) TrailTables.EVENTS_PER_PARTITION - 1);
@@ -281,12 +282,12 @@ final class AuditTrailTest {
   @Test
   void eventsWithoutContentAreLeftOut() {
     writeMany(2);
-    commands.history(
+    commands.recordRetention(
         new HistoryRemoved(1, NOON, 0, 1, DerivedStates.extract(view.current())),
         new Meta(NOON, Principal.system("retention"), Cause.command("r", "retention")));
     AuditTrail late =
         new AuditTrail(
-            new TrailConfig(cassandra, Optional.empty(), true),
+            new AuditTrailConfig(cassandra, Optional.empty(), true),
             new TrimmedLog(new InMemoryLog(commands)),
             view,
             InstantSource.fixed(NOON));
@@ -335,10 +336,10 @@ final class AuditTrailTest {
   }
 
   private AuditTrail trail(Optional<Duration> ttl) {
-    return trail(new TrailConfig(cassandra, ttl, true));
+    return trail(new AuditTrailConfig(cassandra, ttl, true));
   }
 
-  private AuditTrail trail(TrailConfig config) {
+  private AuditTrail trail(AuditTrailConfig config) {
     return new AuditTrail(config, new InMemoryLog(commands), view, InstantSource.fixed(NOON));
   }
 

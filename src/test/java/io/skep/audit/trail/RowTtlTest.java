@@ -22,7 +22,7 @@ final class RowTtlTest {
 
   @Test
   void anEventFromTheFutureGetsNoMoreThanCassandraAllows() {
-    var lifetimes = RowTtl.of(Optional.of(TrailConfig.MAX_TTL));
+    var lifetimes = RowTtl.of(Optional.of(AuditTrailConfig.MAX_TTL));
     assertThat(lifetimes.seconds(NOW.plus(Duration.ofDays(40_000)), NOW)).hasValue(630_720_000);
   }
 

@@ -9,7 +9,7 @@ import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.model.ServiceId;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.spec.RebalanceLabel;
 import io.skep.model.spec.Replicated;
 import io.skep.model.spec.ReplicatedJob;
@@ -157,7 +157,7 @@ final class UndoPlanTest {
                 .applyAll(world.log().stream().filter(each -> each.index() < index).toList()),
         world.view(),
         world.view(),
-        Masking.ON);
+        SecretMasking.ON);
   }
 
   /** Returns the conflicts and the steps. */

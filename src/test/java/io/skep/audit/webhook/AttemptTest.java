@@ -40,7 +40,7 @@ final class AttemptTest {
   void onlyA2xxIsADelivery() {
     assertThat(Attempt.ofResponse(204, "", NOW).isDelivered()).isTrue();
     assertThat(Attempt.ofResponse(302, "", NOW).isDelivered()).isFalse();
-    assertThat(Attempt.ofResponse(410, "", NOW).isGone()).isTrue();
+    assertThat(Attempt.ofResponse(410, "", NOW).isHttpGone()).isTrue();
     assertThat(Attempt.failed("no answer").isDelivered()).isFalse();
   }
 }

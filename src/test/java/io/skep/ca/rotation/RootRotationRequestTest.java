@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.Credentials;
-import io.skep.ca.ExternalAuthorities;
+import io.skep.ca.ExternalCaClients;
 import io.skep.ca.JoinTrust;
 import io.skep.ca.RootCa;
 import io.skep.ca.SecretCipher;
@@ -66,9 +66,9 @@ final class RootRotationRequestTest {
                 new ClusterId("swarm"),
                 Specs.swarm("swarm"),
                 pki.root().tlsInfo(),
-                secretCipher.seal(pki.root().key()),
-                secretCipher.seal("w"),
-                secretCipher.seal("m"),
+                secretCipher.encrypt(pki.root().key()),
+                secretCipher.encrypt("w"),
+                secretCipher.encrypt("m"),
                 null,
                 24,
                 4789));
@@ -84,7 +84,7 @@ final class RootRotationRequestTest {
         asked,
         cluster,
         new RootRotationRequest.Context(
-            secretCipher::seal, secretCipher::open, ExternalAuthorities.of(manager), random),
+            secretCipher::encrypt, secretCipher::decrypt, ExternalCaClients.of(manager), random),
         now);
   }
 
@@ -116,7 +116,7 @@ final class RootRotationRequestTest {
   @Test
   void theSwarmGoesOverToARootWhoseKeyIsOutsideAndBack() {
     try (CfsslServer server = CfsslServer.start(next, root + next.certificate())) {
-      RootChange.GoOver out =
+      RootChange.Rotate out =
           goOver(asking(next.certificate(), null, signer(server, next.certificate())));
       assertThat(out.rotation().caKey()).isNull();
       cluster = after(cluster, new RootRotationStarted(out.rotation()));
@@ -135,7 +135,7 @@ final class RootRotationRequestTest {
       assertThatThrownBy(() -> wanted(asking(null, null)))
           .hasMessageContaining(NONE.formatted("current"));
       RootCa third = RootCa.create(now, random);
-      RootChange.GoOver back = goOver(asking(third.certificate(), third.key(), signer(server, "")));
+      RootChange.Rotate back = goOver(asking(third.certificate(), third.key(), signer(server, "")));
       JoinTrust.requireValid(
           TestPki.certified(
                   CertificateAuthority.of(
@@ -148,8 +148,8 @@ final class RootRotationRequestTest {
     }
   }
 
-  private RootChange.GoOver goOver(CaConfig asked) {
-    return (RootChange.GoOver) wanted(asked).orElseThrow();
+  private RootChange.Rotate goOver(CaConfig asked) {
+    return (RootChange.Rotate) wanted(asked).orElseThrow();
   }
 
   @Test
@@ -162,7 +162,8 @@ final class RootRotationRequestTest {
 
     RootChange.Keep back = (RootChange.Keep) wanted(asking(root, pki.root().key())).orElseThrow();
 
-    assertThat(secretCipher.open(Objects.requireNonNull(back.caKey()))).isEqualTo(pki.root().key());
+    assertThat(secretCipher.decrypt(Objects.requireNonNull(back.caKey())))
+        .isEqualTo(pki.root().key());
   }
 
   @Test

@@ -27,9 +27,9 @@ final class BackupDestinationTest {
   @Test
   void backupsWithKeysOfTheirOwnAllStayUntilANumberIsAskedFor() throws IOException {
     Path file = folder.resolve("first.age");
-    save(file, Kind.STANDALONE, 1);
-    save(file, Kind.STANDALONE, 2);
-    Saved last = save(file, Kind.STANDALONE, 3);
+    save(file, Kind.ADDITIONAL, 1);
+    save(file, Kind.ADDITIONAL, 2);
+    Saved last = save(file, Kind.ADDITIONAL, 3);
     assertThat(file).hasContent(HEAD + 3);
     assertThat(last.earlier()).hasContent(HEAD + 2);
     assertThat(contents()).containsExactlyInAnyOrder("1", "2", "3");
@@ -41,7 +41,7 @@ final class BackupDestinationTest {
   void oneNameEveryNightNeedsTheSpaceOfTwoBackups() throws IOException {
     Path file = Files.createFile(folder.resolve("nightly.age"));
     for (int night = 1; night <= 4; night++) {
-      save(file, Kind.ROUTINE, night);
+      save(file, Kind.REPLACING, night);
     }
     assertThat(file).hasContent(HEAD + 4);
     assertThat(folder.resolve("nightly.age.previous")).hasContent(HEAD + 3);
@@ -53,27 +53,28 @@ final class BackupDestinationTest {
   @Test
   void aFileThatIsNoBackupIsNeverDeleted() throws IOException {
     Path file = Files.writeString(folder.resolve("backup.key"), "the key");
-    save(file, Kind.ROUTINE, 1);
-    new BackupDestination(file).prune(save(file, Kind.STANDALONE, 2), 1);
+    save(file, Kind.REPLACING, 1);
+    new BackupDestination(file).prune(save(file, Kind.ADDITIONAL, 2), 1);
     assertThat(contents()).containsExactlyInAnyOrder("the key", "2");
   }
 
   @Test
   void neitherStaleBackupsNorAWrongClockDisplaceGoodOnes() throws IOException {
-    save(folder, Kind.STANDALONE, 2);
-    save(folder, Kind.STANDALONE, 3);
+    save(folder, Kind.ADDITIONAL, 2);
+    save(folder, Kind.ADDITIONAL, 3);
     save(folder, Kind.STALE, 4);
-    new BackupDestination(folder).prune(save(folder, Kind.STANDALONE, 1), 2);
+    new BackupDestination(folder).prune(save(folder, Kind.ADDITIONAL, 1), 2);
     assertThat(contents()).containsExactlyInAnyOrder("1", "3", "4");
   }
 
   @Test
   void aBackupThatBreaksOffChangesNothing() throws IOException {
     Path file = folder.resolve("nightly.age");
-    save(file, Kind.ROUTINE, 1);
+    save(file, Kind.REPLACING, 1);
     InputStream closed = InputStream.nullInputStream();
     closed.close();
-    assertThatThrownBy(() -> new BackupDestination(file).save(closed, Kind.ROUTINE, Instant.EPOCH))
+    assertThatThrownBy(
+            () -> new BackupDestination(file).save(closed, Kind.REPLACING, Instant.EPOCH))
         .isInstanceOf(IOException.class);
     assertThat(folder.toFile().list()).containsExactly("nightly.age");
     assertThat(file).hasContent(HEAD + 1);

@@ -53,7 +53,7 @@ final class SwarmContextTest {
             .map(
                 name ->
                     new SwarmContext.Host(
-                        SshAddress.parseLogin("root@" + name).orElseThrow(), name))
+                        SshAddress.parseUserAndHost("root@" + name).orElseThrow(), name))
             .toList();
     new SwarmContext("prod", "ours", hosts).save(DockerConfig.of(environment));
   }

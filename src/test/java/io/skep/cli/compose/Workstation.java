@@ -73,7 +73,7 @@ final class Workstation {
             stack,
             () -> ComposeOptions.formatOf(deployed),
             warnings::add,
-            new Shell(home, variables, new ByteArrayInputStream(input)));
+            new ProcessContext(home, variables, new ByteArrayInputStream(input)));
   }
 
   StackSpec stack(String name, String... options) {

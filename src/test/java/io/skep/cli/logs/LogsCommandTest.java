@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.cli.client.ApiClient;
-import io.skep.cli.client.ServiceNames.Match;
+import io.skep.cli.client.ServiceNames.SelectedService;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -36,7 +36,8 @@ class LogsCommandTest {
   private static void write(LocalDaemon daemon, String service, String text) {
     daemon.engine().containers().stream()
         .filter(container -> container.name().startsWith(service + "."))
-        .forEach(it -> daemon.engine().write(it.name(), false, (text + "\n").getBytes(UTF_8)));
+        .forEach(
+            it -> daemon.engine().writeOutput(it.name(), false, (text + "\n").getBytes(UTF_8)));
   }
 
   @Test
@@ -90,7 +91,9 @@ class LogsCommandTest {
       try (ApiClient client = ApiClient.at(URI.create(manager.host()), Map.of())) {
         LogGaps gaps =
             new LogGaps(
-                client, List.of(new Match(id, "mon_agent", "mon", true)), new PrintWriter(err));
+                client,
+                List.of(new SelectedService(id, "mon_agent", "mon", true)),
+                new PrintWriter(err));
         gaps.report();
         gaps.report();
       }

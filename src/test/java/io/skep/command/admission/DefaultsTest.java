@@ -21,7 +21,7 @@ final class DefaultsTest {
   private SwarmView view;
 
   private void write(String entity, Object event) {
-    view = view.apply(FormatRulesTest.logged(view.index() + 1, entity, event));
+    view = view.apply(StorageFormatRulesTest.logged(view.index() + 1, entity, event));
   }
 
   private void run(String node, int format) {
@@ -29,7 +29,8 @@ final class DefaultsTest {
   }
 
   private static NodeDescription description(String node, int format) {
-    return io.skep.simulation.Specs.description(node, 1).withRelease(Release.oldestWith(format));
+    return io.skep.simulation.Specs.description(node, 1)
+        .withRelease(Release.oldestWithFormat(format));
   }
 
   private void lead(String node, boolean leads) {
@@ -47,7 +48,7 @@ final class DefaultsTest {
       int expected = format;
       int[] runs = {format, format};
       int leader = 0;
-      view = FormatRulesTest.swarm(format);
+      view = StorageFormatRulesTest.swarm(format);
       for (String node : List.of("0", "1")) {
         write(
             "node|" + node,
@@ -79,7 +80,7 @@ final class DefaultsTest {
           default -> {
             int wanted = random.nextInt(1, newest + 1);
             boolean isAllowed =
-                FormatRules.check(view, new ClusterCommand.AdoptDefaults(wanted)).isEmpty();
+                StorageFormatRules.check(view, new ClusterCommand.AdoptDefaults(wanted)).isEmpty();
             assertThat(isAllowed).isEqualTo(format == newest);
             if (isAllowed) {
               expected = wanted;
@@ -88,7 +89,7 @@ final class DefaultsTest {
           }
         }
         expected = runs[leader] < newest ? runs[leader] : expected;
-        assertThat(view.defaults()).as("seed %d, step %d", seed, step).isEqualTo(expected);
+        assertThat(view.defaultsVersion()).as("seed %d, step %d", seed, step).isEqualTo(expected);
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.skep.command.admission;
 
-import static io.skep.command.admission.FormatRulesTest.logged;
-import static io.skep.command.admission.FormatRulesTest.swarm;
+import static io.skep.command.admission.StorageFormatRulesTest.logged;
+import static io.skep.command.admission.StorageFormatRulesTest.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -38,10 +38,11 @@ final class DeviceRulesTest {
         once.apply(logged(4, "service|s", new ServiceEvent.ServiceUpdated(spec(" "))));
 
     assertThat(verdict(stored, new ServiceCommand.UpdateService(spec("/dev/fuse"), 1))).isEmpty();
-    assertThat(FormatRules.check(stored, FINISH).orElseThrow().message()).contains("hosts: web (");
-    assertThat(FormatRules.check(once, FINISH)).isPresent();
-    assertThat(ServiceRules.forFallback(once, ID).verdict().apply(once)).isPresent();
-    assertThat(FormatRules.check(twice, FINISH)).isEmpty();
+    assertThat(StorageFormatRules.check(stored, FINISH).orElseThrow().message())
+        .contains("hosts: web (");
+    assertThat(StorageFormatRules.check(once, FINISH)).isPresent();
+    assertThat(ServiceRules.forAutoRollback(once, ID).verdict().apply(once)).isPresent();
+    assertThat(StorageFormatRules.check(twice, FINISH)).isEmpty();
   }
 
   private static String verdict(SwarmView view, ServiceCommand command) {

@@ -13,7 +13,7 @@ import io.skep.entity.node.NodeRejection.QuorumLoss;
 import io.skep.entity.node.NodeStatus;
 import io.skep.entity.service.ServiceCommand.CreateService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceRejection.NoPortLeft;
 import io.skep.entity.service.ServiceRejection.PortTaken;
@@ -113,7 +113,7 @@ final class RulesTest {
     assertThat(refused(commands.service(WEB, new UpdateService(second, 1), meta()))).isEmpty();
     assertThat(create(SHOP, publishing("shop", List.of(port(80))))).isEmpty();
     UpdateStatus back = new UpdateStatus("rollback_started", null, null, null);
-    RevertService revert = new RevertService(first, 1, 2, back, null);
+    RollBackToRevision revert = new RollBackToRevision(first, 1, 2, back, null);
     assertThat(refused(commands.service(WEB, revert, meta())))
         .contains(new PortTaken(80, "shop", "shop", true));
   }

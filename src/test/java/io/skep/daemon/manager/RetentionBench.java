@@ -46,7 +46,7 @@ public final class RetentionBench {
       EventLog.Subscription feed =
           journal.log().subscribe(0, stored -> view.feed(reader.read(stored)));
       view.whenReached(journal.log().lastIndex()).toCompletableFuture().join();
-      OUT.printf("stored events: %,d bytes%n", journal.bytes().orElseThrow());
+      OUT.printf("stored events: %,d bytes%n", journal.storedBytes().orElseThrow());
       long begun = System.nanoTime();
       HistoryRetention retention =
           new HistoryRetention(
@@ -66,7 +66,8 @@ public final class RetentionBench {
               () -> end,
               rested -> {});
       while (retention.advance()) {
-        OUT.printf("%s, %,d bytes%n", view.current().horizon(), journal.bytes().orElseThrow());
+        OUT.printf(
+            "%s, %,d bytes%n", view.current().horizon(), journal.storedBytes().orElseThrow());
       }
       OUT.printf("removed in %,d ms%n", (System.nanoTime() - begun) / 1_000_000);
       feed.close();

@@ -180,30 +180,30 @@ public final class SessionPeers {
     }
 
     @Override
-    public void managers(Frame.Managers managers) {
+    public void onManagers(Frame.Managers managers) {
       heard.add(managers);
     }
 
     @Override
-    public void clocks(List<Frame.Clock> apart) {
+    public void onSkewedClocks(List<Frame.Clock> apart) {
       clocks.add(apart);
     }
 
     @Override
-    public void notReached(String why) {}
+    public void onUnreachable(String why) {}
 
     @Override
-    public void pace(Frame.Pace pace) {
+    public void onPace(Frame.Pace pace) {
       paces.add(pace);
     }
 
     @Override
-    public void role(String role) {
+    public void onRole(String role) {
       roles.add(role);
     }
 
     @Override
-    public void disconnected() {
+    public void onDisconnected() {
       heard.add(new Frame.Managers(0, null, null, List.of()));
     }
 

@@ -29,7 +29,7 @@ final class NodeGossipTest {
     NodeId self = credentials.identity().node();
     AtomicInteger attempts = new AtomicInteger();
     try (NodeGossip gossip = new NodeGossip()) {
-      gossip.lead();
+      gossip.becomeSeed();
       gossip.startAfter(
           Duration.ZERO,
           Duration.ofMillis(10),

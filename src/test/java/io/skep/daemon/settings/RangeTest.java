@@ -48,7 +48,7 @@ final class RangeTest {
         switch (ValueKind.of(key, DEFAULTS.getValue(key))) {
           case DURATION -> "ms";
           case SIZE -> "B";
-          case COUNT, SWITCH, LIST, TEXT -> "";
+          case COUNT, ON_OFF, LIST, TEXT -> "";
         };
     return Range.of(key).stream()
         .map(range -> key + " = " + (end.equals("least") ? range.min() : range.max()) + unit);

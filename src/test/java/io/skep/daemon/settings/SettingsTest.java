@@ -35,7 +35,7 @@ final class SettingsTest {
     assertThat(settings.journal()).isEqualTo(JournalKind.RAFT);
     assertThat(settings.commandTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.entityIdle()).isEqualTo(Duration.ofSeconds(60));
-    assertThat(settings.entityMaximumWaiting()).isEqualTo(1000);
+    assertThat(settings.maxQueuedPerEntity()).isEqualTo(1000);
     assertThat(settings.stopTimeout()).isEqualTo(Duration.ofSeconds(9));
     assertThat(settings.agent()).isEqualTo(DefaultSettings.agent());
     assertThat(settings.control())
@@ -85,7 +85,7 @@ final class SettingsTest {
     assertThat(settings.journal()).isEqualTo(JournalKind.CASSANDRA);
     assertThat(settings.commandTimeout()).isEqualTo(Duration.ofSeconds(1));
     assertThat(settings.entityIdle()).isEqualTo(Duration.ofSeconds(2));
-    assertThat(settings.entityMaximumWaiting()).isEqualTo(3);
+    assertThat(settings.maxQueuedPerEntity()).isEqualTo(3);
     assertThat(settings.stopTimeout()).isEqualTo(Duration.ofSeconds(4));
     assertThat(settings.warmupWrites()).isEqualTo(5);
     assertThat(settings.agent())

@@ -27,7 +27,7 @@ final class AbandonedRebalancingTest {
       follower.post(PATH, "{}");
       ApiRequest waitedFor = leader.forwarded.remove("POST " + PATH);
       for (int thread = 0; thread < 2; thread++) {
-        leader.swarm().questions().submit(QueryPools.Kind.PLANS, waitedFor, busy::join);
+        leader.swarm().queryPools().submit(QueryPools.Kind.PLANS, waitedFor, busy::join);
       }
 
       var response =

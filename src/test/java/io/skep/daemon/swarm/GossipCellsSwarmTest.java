@@ -26,7 +26,7 @@ final class GossipCellsSwarmTest {
     SwarmView view = leader.manager().system().view().current();
     Collection<List<SwarmMember>> cells =
         Stream.concat(Stream.of(leader), workers.stream())
-            .collect(Collectors.groupingBy(each -> GossipCells.of(view, each.state().nodeId())))
+            .collect(Collectors.groupingBy(each -> GossipCells.cellOf(view, each.state().nodeId())))
             .values();
     for (List<SwarmMember> cell : cells) {
       List<NodeId> ids = cell.stream().map(each -> each.state().nodeId()).toList();
@@ -44,13 +44,13 @@ final class GossipCellsSwarmTest {
   void everyNodeGossipsInItsCellAlsoAfterTheSeedHasGone(@TempDir Path folder) throws Exception {
     List<SwarmMember> workers = new ArrayList<>();
     try (SwarmMember leader = SwarmMember.founder(folder.resolve("m"))) {
-      for (int i = 0; i < GossipCells.MAX_CELL_SIZE + 6; i++) {
+      for (int i = 0; i < GossipCells.MAX_CELL_WORKERS + 6; i++) {
         workers.add(leader.joinedBy(folder.resolve("w" + i), "Worker"));
       }
       LiveView view = leader.manager().system().view();
       List<SwarmMember> second =
           workers.stream()
-              .filter(each -> GossipCells.of(view.current(), each.state().nodeId()) == 1)
+              .filter(each -> GossipCells.cellOf(view.current(), each.state().nodeId()) == 1)
               .toList();
       assertThat(second).hasSize(7);
       awaitCells(leader, workers);
@@ -63,7 +63,7 @@ final class GossipCellsSwarmTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(leader.membership().gossip().missing(view.current()))
+                  assertThat(leader.membership().gossip().unreachableNodes(view.current()))
                       .isSubsetOf(seed));
     } finally {
       for (SwarmMember worker : workers) {

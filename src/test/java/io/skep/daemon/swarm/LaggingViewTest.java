@@ -32,14 +32,16 @@ final class LaggingViewTest {
       LiveView view = lagging.manager().system().view();
       view.addListener((_, _) -> reading.join());
       try {
-        for (int n = 0; lagging.manager().system().length() < view.current().index() + 1_100; n++) {
+        for (int n = 0;
+            lagging.manager().system().lastIndex() < view.current().index() + 1_100;
+            n++) {
           leader.post("/configs/create", "{\"Name\":\"c%d\",\"Data\":\"eA==\"}".formatted(n));
         }
 
         assertThatThrownBy(() -> policy(lagging, worker)).hasMessageContaining("up to date");
         eventually(() -> assertThat(greeting(lagging, worker).managers()).isEmpty());
-        assertThat(greeting(lagging, worker).leader()).isEqualTo(leader.state().advertised());
-        assertThat(lagging.state().managers()).containsExactly(leader.state().advertised());
+        assertThat(greeting(lagging, worker).leader()).isEqualTo(leader.state().controlAddress());
+        assertThat(lagging.state().managers()).containsExactly(leader.state().controlAddress());
       } finally {
         reading.complete(null);
       }
@@ -53,7 +55,7 @@ final class LaggingViewTest {
     ControlClient client = asking.membership().context().client();
     return await(
         client.get(
-            ControlClient.address(manager.state().advertised()),
+            ControlClient.address(manager.state().controlAddress()),
             "/control/v1/certificate",
             CertificatePolicy.class));
   }
@@ -63,7 +65,7 @@ final class LaggingViewTest {
     try (SessionPeers.Worker agent =
         new SessionPeers.Worker(
             asking.membership().credentials(), asking.state().nodeId(), folder.resolve("agent"))) {
-      agent.know(new Frame.Managers(0, null, null, List.of(manager.state().advertised())));
+      agent.know(new Frame.Managers(0, null, null, List.of(manager.state().controlAddress())));
       eventually(() -> assertThat(agent.heard).anyMatch(said -> said.term() > 0));
       return agent.heard.stream().filter(said -> said.term() > 0).findFirst().orElseThrow();
     }

@@ -20,7 +20,7 @@ final class ManagersTreeTest {
   @TempDir private Path folder;
 
   private static SignedTree tree(SwarmMember manager) throws InterruptedException {
-    return manager.manager().tree().awaitSigned(Wait.TIMEOUT);
+    return manager.manager().merkleTree().awaitSigned(Wait.TIMEOUT);
   }
 
   private static Checkpoint checkpoint(SignedTree tree) {
@@ -53,8 +53,8 @@ final class ManagersTreeTest {
         assertContinues(alone, tree(second));
         assertContinues(checkpoint(tree(first)), caughtUp(second));
         assertContinues(checkpoint(tree(second)), caughtUp(first));
-        assertThat(second.manager().tree().verifierKey())
-            .isNotEqualTo(first.manager().tree().verifierKey());
+        assertThat(second.manager().merkleTree().verifierKey())
+            .isNotEqualTo(first.manager().merkleTree().verifierKey());
 
         Checkpoint before = checkpoint(tree(second));
         second.restart();

@@ -36,7 +36,7 @@ final class SubscriptionsTest {
       }
       assertThat(cursor(only, "reader")).isEqualTo(written.getLast());
 
-      only.manager().handOver();
+      only.manager().handOverLeadership();
       only.restart();
       assertThat(cursor(only, "reader")).isEqualTo(written.getLast());
       List<Long> later = configs(only, "b", 5);
@@ -60,11 +60,11 @@ final class SubscriptionsTest {
       assertThat(cursor(third, "ci")).isEqualTo(written.getLast());
 
       SwarmMember leader = leader(first, second, third);
-      leader.manager().handOver();
+      leader.manager().handOverLeadership();
       written.addAll(configs(third, "b", 10));
       eventually(() -> assertThat(receiver.taken()).endsWith(written.getLast()));
 
-      assertThat(leader.manager().system().leads()).isFalse();
+      assertThat(leader.manager().system().isActiveLeader()).isFalse();
       assertThat(receiver.taken().stream().distinct()).isEqualTo(written);
       assertThat(receiver.taken()).hasSizeLessThan(written.size() + 3);
     }
@@ -75,7 +75,9 @@ final class SubscriptionsTest {
     eventually(
         () -> {
           leaders.clear();
-          Stream.of(members).filter(each -> each.manager().system().leads()).forEach(leaders::add);
+          Stream.of(members)
+              .filter(each -> each.manager().system().isActiveLeader())
+              .forEach(leaders::add);
           assertThat(leaders).hasSize(1);
         });
     return leaders.getFirst();
@@ -106,7 +108,7 @@ final class SubscriptionsTest {
   }
 
   private static long eventsOfSubscriptions(SwarmMember member) {
-    return member.manager().history().after(0, 10_000).stream()
+    return member.manager().history().eventsAfter(0, 10_000).stream()
         .filter(event -> event.recorded().event() instanceof SubscriptionEvent)
         .count();
   }

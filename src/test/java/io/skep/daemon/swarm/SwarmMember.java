@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.memory.InMemoryEngine;
-import io.skep.api.NativeRoutes;
+import io.skep.api.SkepApiRoutes;
 import io.skep.api.SwarmApi;
-import io.skep.api.audit.Audit;
 import io.skep.api.audit.AuditRoutes;
+import io.skep.api.audit.AuditSource;
 import io.skep.api.gate.ActiveSwarm;
 import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ForwardedApi;
@@ -118,11 +118,11 @@ public final class SwarmMember implements AutoCloseable {
     SwarmMember next = new SwarmMember(folder, options.settings());
     String join =
         "{%s,\"RemoteAddrs\":[\"%s\"],\"JoinToken\":\"%s\"}"
-            .formatted(addresses(), state().advertised(), token(role));
+            .formatted(addresses(), state().controlAddress(), token(role));
     // A join continues in the background if it takes longer than the client waits.
     next.send(
         HttpRequest.POST(API + "/swarm/join").withEntity(ContentTypes.APPLICATION_JSON, join));
-    await(role + " to join").until(() -> next.host.membership().isPresent());
+    await(role + " to join").until(() -> next.host.runningNode().isPresent());
     return next;
   }
 
@@ -145,9 +145,9 @@ public final class SwarmMember implements AutoCloseable {
     Router.Builder routes = Router.builder();
     SwarmApi.addTo(routes, engineProxy, host, MEMORY);
     Executor readers = Executors.newVirtualThreadPerTaskExecutor();
-    NativeRoutes.add(routes, host, MEMORY, readers);
+    SkepApiRoutes.add(routes, host, MEMORY, readers);
     new AuditRoutes(
-            host, () -> host.membership().flatMap(SwarmNode::manager).map(this::audit), readers)
+            host, () -> host.runningNode().flatMap(SwarmNode::manager).map(this::audit), readers)
         .addTo(routes);
     api = new ForwardedApi(routes.build(), actors);
     host.restore();
@@ -161,7 +161,7 @@ public final class SwarmMember implements AutoCloseable {
   }
 
   ActiveSwarm swarm() {
-    return host.manager().orElseThrow();
+    return host.activeSwarm().orElseThrow();
   }
 
   /** Sends a request whose client leaves at once. */
@@ -169,8 +169,9 @@ public final class SwarmMember implements AutoCloseable {
     return api.handle(request, Principal.user("root", 0), () -> true);
   }
 
-  private Audit audit(SwarmManager in) {
-    return new Audit(in.history(), in.system().view(), in.system().journal().log()::lastIndex);
+  private AuditSource audit(SwarmManager in) {
+    return new AuditSource(
+        in.history(), in.system().view(), in.system().journal().log()::lastIndex);
   }
 
   /** Stops the swarm node and starts it again with its data on disk. */
@@ -185,7 +186,7 @@ public final class SwarmMember implements AutoCloseable {
   }
 
   SwarmNode membership() {
-    return host.membership().orElseThrow();
+    return host.runningNode().orElseThrow();
   }
 
   public SwarmManager manager() {
@@ -201,7 +202,11 @@ public final class SwarmMember implements AutoCloseable {
     Cluster cluster = cluster();
     return CertificateAuthority.of(
         root(),
-        membership().context().keys().vault().open(Objects.requireNonNull(cluster.caKey())));
+        membership()
+            .context()
+            .keys()
+            .vaultCipher()
+            .decrypt(Objects.requireNonNull(cluster.caKey())));
   }
 
   public String root() {

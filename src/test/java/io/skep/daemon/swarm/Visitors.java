@@ -64,9 +64,9 @@ public final class Visitors {
         await(
             new JoinClient(swarm.actors, SessionPeers.CONTROL)
                 .start(
-                    new JoinClient.Applicant(
+                    new JoinClient.JoinData(
                         swarm.token(role), "active", "127.0.0.1", "127.0.0.1:1", null),
-                    List.of(swarm.state().advertised()))
+                    List.of(swarm.state().controlAddress()))
                 .result());
     return pki.credentials(joinedNode.certificate());
   }

@@ -94,7 +94,7 @@ public record Wall(SwarmMember node, Map<String, @Nullable Credentials> visitors
     String[] words = route.split(" ");
     String method = "*".equals(words[0]) ? "GET" : words[0];
     String path = words[1].replace("{rest...}", "v1.41/swarm").replace("{id}", "x");
-    int port = ControlClient.address(node.state().advertised()).getPort();
+    int port = ControlClient.address(node.state().controlAddress()).getPort();
     return new Knocking(node.actors, who).ask(at(port), method, path);
   }
 

@@ -155,7 +155,7 @@ public final class WallTest {
     HttpResponse answer =
         await(
             client.send(
-                ControlClient.address(swarm.state().advertised()),
+                ControlClient.address(swarm.state().controlAddress()),
                 HttpRequest.POST("/control/v1/api/v1.41/configs/create")
                     .addHeader(RawHeader.create("X-Skep-Principal", principal))
                     .withEntity(
@@ -170,7 +170,7 @@ public final class WallTest {
     return swarm
         .manager()
         .history()
-        .of("config|" + id)
+        .streamEventsOf("config|" + id)
         .findFirst()
         .orElseThrow()
         .recorded()

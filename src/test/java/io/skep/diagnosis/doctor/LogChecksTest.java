@@ -37,11 +37,11 @@ final class LogChecksTest {
 
   @Test
   void itNamesTheRateTheWriterAndTheDayOnWhichTheDiskIsFull() {
-    Check soon = LogChecks.growth(outlook(1 << 20, 1L << 30, ""), true);
+    Check soon = LogChecks.checkGrowth(outlook(1 << 20, 1L << 30, ""), true);
     assertThat(soon.status()).isEqualTo("warning");
     assertThat(soon.detail())
         .contains("172,800 events", "service web writes 75 % of that", "full in 20 days");
-    assertThat(LogChecks.growth(outlook(1 << 20, 100L << 30, ""), false))
+    assertThat(LogChecks.checkGrowth(outlook(1 << 20, 100L << 30, ""), false))
         .satisfies(
             later -> assertThat(later.status()).isEqualTo("ok"),
             later -> assertThat(later.detail()).contains("full in 5 years").doesNotContain("web"));
@@ -69,7 +69,8 @@ final class LogChecksTest {
       LogGrowth growth = LogGrowth.of(journal.log(), START.plusSeconds(3 * 5_900));
       assertThat(growth.eventsPerSecond()).isCloseTo(1 / 3.0, withinPercentage(5));
       assertThat(growth.bytesPerSecond() / growth.eventsPerSecond())
-          .isCloseTo(journal.bytes().orElseThrow() / 6_000.0 + Hash.BYTES, withinPercentage(15));
+          .isCloseTo(
+              journal.storedBytes().orElseThrow() / 6_000.0 + Hash.BYTES, withinPercentage(15));
       assertThat(growth.topWriter().orElseThrow().service()).startsWith("web");
     }
   }

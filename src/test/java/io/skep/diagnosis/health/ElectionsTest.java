@@ -37,8 +37,8 @@ final class ElectionsTest {
 
   @Test
   void aWriteThatHangsIsReported() {
-    assertThat(ManagerProblems.ofWrites(Duration.ofSeconds(9))).isEmpty();
-    assertThat(ManagerProblems.ofWrites(Duration.ofSeconds(12)).orElseThrow())
+    assertThat(ManagerProblems.ofStuckWrites(Duration.ofSeconds(9))).isEmpty();
+    assertThat(ManagerProblems.ofStuckWrites(Duration.ofSeconds(12)).orElseThrow())
         .contains("cannot write", "12 s");
   }
 }

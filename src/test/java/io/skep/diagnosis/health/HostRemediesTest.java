@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class HostRemediesTest {
   @Test
   void aLostQuorumComesBeforeTheWriteThatWaitsForIt() {
-    String waits = ManagerProblems.ofWrites(Duration.ofMinutes(1)).orElseThrow();
+    String waits = ManagerProblems.ofStuckWrites(Duration.ofMinutes(1)).orElseThrow();
     assertThat(
             HostRemedies.causesFirst(new TreeMap<>(Map.of("journal", waits, "leader", "none")))
                 .keySet())

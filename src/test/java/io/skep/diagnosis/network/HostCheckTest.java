@@ -44,7 +44,7 @@ final class HostCheckTest {
         new NodeDescription("host" + number, null, null, null, null, null, null, release);
     NodeStatus ready = new NodeStatus(NodeState.READY, null, "192.0.2." + number);
     world.node("n" + number, new JoinNode(Specs.node("active"), host, ready, null));
-    return NetworkFeed.node(world.view(), new NodeId("n" + number)).orElseThrow();
+    return NetworkFeed.peer(world.view(), new NodeId("n" + number)).orElseThrow();
   }
 
   /** Questions and answers pass the wire. Nodes without an answer here are silent. */
@@ -75,13 +75,13 @@ final class HostCheckTest {
     world.node("n1", new JoinNode(Specs.node("active"), null, promoted, null));
     assertThat(world.view().nodes()).hasSize(1);
     assertThat(new NodeFaults(world.view()).probeableNodes()).isEmpty();
-    assertThat(new NodeFaults(world.view()).ofNodes()).isEmpty();
+    assertThat(new NodeFaults(world.view()).nodeFaults()).isEmpty();
   }
 
   @Test
   void nodesOfEarlierReleasesAreNamedAndNotAsked() {
     join(1, Release.CURRENT);
-    join(2, Release.SECOND);
+    join(2, Release.V0_2);
     join(3, Release.CURRENT);
     NetworkReport report = check(Map.of("n1", WELL));
     assertThat(asked).containsOnlyKeys("n1", "n3");
@@ -156,7 +156,7 @@ final class HostCheckTest {
                 "n1",
                 new HostReport("", List.of(), List.of(), List.of(), List.of(), old, List.of())));
     assertThat(report.faults()).isEmpty();
-    assertThat(report.oldLayout())
+    assertThat(report.hostGateways())
         .containsExactly(
             new NetworkFault(
                 "host1",

@@ -6,7 +6,7 @@ import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventVisibility;
 import io.skep.audit.history.NamedObject;
 import io.skep.audit.history.ObjectNames;
-import io.skep.model.display.Masking;
+import io.skep.model.display.SecretMasking;
 import io.skep.model.limit.Limits;
 import io.skep.state.SwarmView;
 import io.skep.testdata.MemoryLog;
@@ -26,7 +26,7 @@ public record Asking(MemoryLog log, Instant now, HistoryVisibility sight) {
             history,
             index -> history.viewBefore(log.view(), index),
             new EventVisibility(sight, history::eventsOf),
-            Masking.ON,
+            SecretMasking.ON,
             Limits.DEFAULT);
     Optional<NamedObject> object = new ObjectNames(history, view).find(ObjectNames.KINDS, name);
     return StackDiagnosis.of(inquiry, name, object)

@@ -51,7 +51,7 @@ final class ClusterDeciderTest {
     Meta meta = new Meta(Instant.EPOCH, Principal.system("test"), Cause.event(1));
     Branch drill = new Branch("a", 7, true);
     Cluster cluster = decider.apply(null, SWARM, meta);
-    assertThat(cluster.separatedAfter()).isZero();
+    assertThat(cluster.forkIndex()).isZero();
     for (ClusterEvent event :
         List.of(
             new SwarmUpdated(cluster.spec(), drill),
@@ -61,7 +61,7 @@ final class ClusterDeciderTest {
       cluster = decider.apply(cluster, event, meta);
     }
     assertThat(cluster.branches()).extracting(Branch::id).containsExactly("a", "b");
-    assertThat(cluster.separatedAfter()).isEqualTo(7);
+    assertThat(cluster.forkIndex()).isEqualTo(7);
     assertThat(decider.decide(cluster, new ClusterCommand.StartBranch(drill)))
         .isEqualTo(Decision.noChange());
   }
@@ -120,7 +120,7 @@ final class ClusterDeciderTest {
             new Sealed("m2"));
     swarm.told(
         new InitializeSwarm(SWARM),
-        new UpdateSwarm(Specs.swarm("second"), 1, null, null, null, new RootChange.GoOver(next)));
+        new UpdateSwarm(Specs.swarm("second"), 1, null, null, null, new RootChange.Rotate(next)));
 
     assertThat(swarm.state().tlsInfo()).isEqualTo(SWARM.tlsInfo());
     assertThat(swarm.state().signingTlsInfo()).isEqualTo(new TlsInfo("root", "issuer", "key2"));

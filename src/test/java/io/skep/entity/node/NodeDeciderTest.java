@@ -18,7 +18,7 @@ import io.skep.entity.node.NodeEvent.NodeUpdated;
 import io.skep.entity.node.NodeRejection.IsManager;
 import io.skep.entity.node.NodeRejection.LastManager;
 import io.skep.entity.node.NodeRejection.NotDown;
-import io.skep.entity.node.NodeRejection.StillVotes;
+import io.skep.entity.node.NodeRejection.StillRaftMember;
 import io.skep.model.Decision;
 import io.skep.model.EntityKind;
 import io.skep.model.ObjectRejection.NotFound;
@@ -171,7 +171,7 @@ final class NodeDeciderTest {
   void aDemotedManagerIsRemovedOnceItIsOutOfTheGroup() {
     node.told(new JoinNode(MANAGER, null, READY, LEADER), new UpdateNode(Specs.node("active"), 1));
 
-    assertThat(node.ask(new RemoveNode(true))).isEqualTo(refused(new StillVotes(ID)));
+    assertThat(node.ask(new RemoveNode(true))).isEqualTo(refused(new StillRaftMember(ID)));
     node.told(new SetManagerStatus(null));
     assertThat(node.tell(new RemoveNode(true))).isEqualTo(accepted(new NodeRemoved()));
   }

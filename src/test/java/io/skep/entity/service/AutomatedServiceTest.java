@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.entity.service.Automatic.Kind;
 import io.skep.entity.service.ServiceCommand.ChangeAutomatically;
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.FallBackService;
-import io.skep.entity.service.ServiceCommand.Plain;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.InOldFormat;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceCommand.UpdateService.Source;
@@ -157,8 +157,8 @@ final class AutomatedServiceTest {
     for (ServiceCommand back :
         List.of(
             new RollBackService(5, BACK),
-            new FallBackService(5, BACK),
-            new RevertService(good, 1, 5, BACK, first))) {
+            new RollBackFailedUpdate(5, BACK),
+            new RollBackToRevision(good, 1, 5, BACK, first))) {
       Service after = after(back);
       assertThat(after.spec()).isEqualTo(withReplicas(good, 4L));
       assertThat(after.registryAuth()).isEqualTo(first);
@@ -171,12 +171,12 @@ final class AutomatedServiceTest {
     life.tell(deploy(TRACKED.withImage("app:2")));
     life.tell(automatic(Kind.REBALANCE, RebalanceLabel.set(now().spec(), 3, List.of(1L))));
     assertThat(after(new RollBackService(3, BACK)).spec()).isEqualTo(TRACKED);
-    life.tell(new FallBackService(3, BACK));
+    life.tell(new RollBackFailedUpdate(3, BACK));
     assertThat(now().spec()).isEqualTo(TRACKED.withImage("app:2"));
     assertThat(now().previousSpec()).isEqualTo(TRACKED);
 
     life.tell(edit(RebalanceLabel.set(TRACKED, 3, List.of(1L))));
-    assertThat(after(new FallBackService(5, BACK)).spec().image())
+    assertThat(after(new RollBackFailedUpdate(5, BACK)).spec().image())
         .as("an update that brings an old label back is no rebalance")
         .isEqualTo("app:2");
   }
@@ -213,7 +213,7 @@ final class AutomatedServiceTest {
     assertThat(now().revision()).isEqualTo(4);
     rollBack();
     assertThat(now().spec()).isEqualTo(job("@daily"));
-    assertThat(now().hasSettled()).as("nothing ends the rollback of a job").isTrue();
+    assertThat(now().hasNoOpenUpdate()).as("nothing ends the rollback of a job").isTrue();
   }
 
   @Test
@@ -310,12 +310,12 @@ final class AutomatedServiceTest {
 
   @Test
   void earlierFormatsGetPlainUpdatesAndStillNoneForAnUnchangedDeploy() {
-    life.tell(new Plain(new CreateService(scaled(2L))));
-    life.tell(new Plain(automatic(Kind.SCALING, scaled(4L))));
+    life.tell(new InOldFormat(new CreateService(scaled(2L))));
+    life.tell(new InOldFormat(automatic(Kind.SCALING, scaled(4L))));
     assertThat(life.events().getLast()).isEqualTo(new ServiceUpdated(scaled(4L)));
     assertThat(now().previousSpec()).isEqualTo(scaled(2L));
-    assertThat(life.ask(new Plain(deploy(scaled(2L))))).isEqualTo(Decision.noChange());
-    assertThat(life.ask(new Plain(deploy(scaled(null))))).isEqualTo(Decision.noChange());
+    assertThat(life.ask(new InOldFormat(deploy(scaled(2L))))).isEqualTo(Decision.noChange());
+    assertThat(life.ask(new InOldFormat(deploy(scaled(null))))).isEqualTo(Decision.noChange());
   }
 
   @Test

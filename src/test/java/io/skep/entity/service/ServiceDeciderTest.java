@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.entity.service.ServiceCommand.CreateService;
-import io.skep.entity.service.ServiceCommand.FallBackService;
 import io.skep.entity.service.ServiceCommand.RemoveService;
-import io.skep.entity.service.ServiceCommand.RevertService;
+import io.skep.entity.service.ServiceCommand.RollBackFailedUpdate;
 import io.skep.entity.service.ServiceCommand.RollBackService;
+import io.skep.entity.service.ServiceCommand.RollBackToRevision;
 import io.skep.entity.service.ServiceCommand.SetUpdateStatus;
 import io.skep.entity.service.ServiceCommand.UpdateService;
 import io.skep.entity.service.ServiceEvent.ServiceCreated;
@@ -113,7 +113,7 @@ final class ServiceDeciderTest {
     return new ServiceCommand[] {
       new UpdateService(TWO, 1),
       new RollBackService(1, BACK),
-      new FallBackService(1, BACK),
+      new RollBackFailedUpdate(1, BACK),
       new SetUpdateStatus(1, UPDATING),
       new RemoveService(),
     };
@@ -201,7 +201,7 @@ final class ServiceDeciderTest {
     assertThat(web.state().registryAuth()).isEqualTo(first);
     assertThat(web.state().previousRegistryAuth()).isEqualTo(second);
 
-    web.told(new UpdateService(TWO, 3, second), new FallBackService(4, BACK));
+    web.told(new UpdateService(TWO, 3, second), new RollBackFailedUpdate(4, BACK));
     assertThat(web.state().registryAuth()).isEqualTo(first);
     assertThat(web.state().previousRegistryAuth()).isNull();
   }
@@ -220,7 +220,7 @@ final class ServiceDeciderTest {
     Sealed auth = new Sealed("first");
     web.told(new CreateService(ONE, auth), new UpdateService(TWO, 1), new UpdateService(THREE, 2));
 
-    assertThat(web.tell(new RevertService(ONE, 1, 3, BACK, auth)))
+    assertThat(web.tell(new RollBackToRevision(ONE, 1, 3, BACK, auth)))
         .isEqualTo(accepted(new ServiceRolledBack(ONE, THREE, BACK, auth, null, 1L)));
 
     assertThat(web.state().spec()).isEqualTo(ONE);
@@ -233,13 +233,13 @@ final class ServiceDeciderTest {
   void nobodyGoesBackToThePresentTheFutureOrPastAnUnseenChange() {
     web.told(new CreateService(ONE), new UpdateService(TWO, 1));
 
-    assertThat(web.ask(new RevertService(TWO, 2, 2, BACK, null)))
+    assertThat(web.ask(new RollBackToRevision(TWO, 2, 2, BACK, null)))
         .isEqualTo(refused(new AlreadyAtRevision(ID, 2)));
-    assertThat(web.ask(new RevertService(THREE, 3, 2, BACK, null)))
+    assertThat(web.ask(new RollBackToRevision(THREE, 3, 2, BACK, null)))
         .isEqualTo(refused(new NoSuchRevision(ID, 3, 2)));
-    assertThat(web.ask(new RevertService(ONE, 0, 2, BACK, null)))
+    assertThat(web.ask(new RollBackToRevision(ONE, 0, 2, BACK, null)))
         .isEqualTo(refused(new NoSuchRevision(ID, 0, 2)));
-    assertThat(web.ask(new RevertService(ONE, 1, 1, BACK, null)))
+    assertThat(web.ask(new RollBackToRevision(ONE, 1, 1, BACK, null)))
         .isEqualTo(refused(new OutOfSequence()));
   }
 
@@ -247,10 +247,10 @@ final class ServiceDeciderTest {
   void aFailedUpdateFallsBackOnceAndForgetsWhereItCameFrom() {
     web.told(new CreateService(ONE), new UpdateService(TWO, 1));
 
-    assertThat(web.tell(new FallBackService(2, BACK)))
+    assertThat(web.tell(new RollBackFailedUpdate(2, BACK)))
         .isEqualTo(accepted(new ServiceRolledBack(ONE, null, BACK)));
-    assertThat(web.ask(new FallBackService(2, BACK))).isEqualTo(Decision.noChange());
-    assertThat(web.ask(new FallBackService(3, BACK))).isEqualTo(Decision.noChange());
+    assertThat(web.ask(new RollBackFailedUpdate(2, BACK))).isEqualTo(Decision.noChange());
+    assertThat(web.ask(new RollBackFailedUpdate(3, BACK))).isEqualTo(Decision.noChange());
     assertThat(web.state().previousSpec()).isNull();
   }
 
@@ -349,7 +349,7 @@ final class ServiceDeciderTest {
       case 0, 1 -> new CreateService(ONE);
       case 2, 3, 4, 5 -> new UpdateService(spec, seen);
       case 6, 7 -> new RollBackService(seen, status);
-      case 8 -> new FallBackService(seen, status);
+      case 8 -> new RollBackFailedUpdate(seen, status);
       case 9, 10 -> new SetUpdateStatus(seen, status);
       default -> random.nextInt(4) == 0 ? new RemoveService() : new CreateService(TWO);
     };

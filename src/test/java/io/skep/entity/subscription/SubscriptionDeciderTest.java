@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.skep.entity.subscription.SubscriptionCommand.Acknowledge;
 import io.skep.entity.subscription.SubscriptionCommand.CreateSubscription;
 import io.skep.entity.subscription.SubscriptionCommand.FinishRedelivery;
-import io.skep.entity.subscription.SubscriptionCommand.GiveUp;
+import io.skep.entity.subscription.SubscriptionCommand.MarkUndelivered;
 import io.skep.entity.subscription.SubscriptionCommand.Redeliver;
 import io.skep.entity.subscription.SubscriptionCommand.RemoveSubscription;
 import io.skep.entity.subscription.SubscriptionCommand.StopDelivery;
@@ -43,15 +43,15 @@ final class SubscriptionDeciderTest {
     create();
     tell(new Acknowledge(20, false));
     assertThat(tell(new Acknowledge(15, false))).isEmpty();
-    assertThat(tell(new GiveUp(20, "late"))).isEmpty();
+    assertThat(tell(new MarkUndelivered(20, "late"))).isEmpty();
     assertThat(progress().cursor()).isEqualTo(20);
   }
 
   @Test
   void whatIsGivenUpIsKeptUntilItIsDelivered() {
     create();
-    tell(new GiveUp(11, "500"));
-    tell(new GiveUp(12, "500"));
+    tell(new MarkUndelivered(11, "500"));
+    tell(new MarkUndelivered(12, "500"));
     assertThat(progress().cursor()).isEqualTo(12);
 
     tell(new Redeliver());
@@ -67,10 +67,10 @@ final class SubscriptionDeciderTest {
   void tooManyUndeliveredEventsStopTheDeliveryBeforeOneIsLost() {
     create();
     for (long index = 11; index <= 10 + Progress.MAX_UNDELIVERED; index++) {
-      tell(new GiveUp(index, "500"));
+      tell(new MarkUndelivered(index, "500"));
     }
     long last = progress().cursor();
-    tell(new GiveUp(last + 1, "503"));
+    tell(new MarkUndelivered(last + 1, "503"));
 
     assertThat(progress().stopped())
         .isEqualTo("100 events could not be delivered; the last reason: 503");

@@ -13,10 +13,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.skep.entity.task.TaskCommand.AssignTask;
 import io.skep.entity.task.TaskCommand.CreateTask;
-import io.skep.entity.task.TaskCommand.DesireTaskState;
 import io.skep.entity.task.TaskCommand.RemoveTask;
 import io.skep.entity.task.TaskCommand.ReportTaskStatus;
-import io.skep.entity.task.TaskCommand.SettleTaskStatus;
+import io.skep.entity.task.TaskCommand.SetDesiredState;
+import io.skep.entity.task.TaskCommand.SetTaskStatus;
 import io.skep.entity.task.TaskEvent.TaskAssigned;
 import io.skep.entity.task.TaskEvent.TaskCreated;
 import io.skep.entity.task.TaskEvent.TaskDesired;
@@ -90,8 +90,8 @@ final class TaskDeciderTest {
     return new TaskCommand[] {
       assign(HERE),
       new ReportTaskStatus(HERE, status(RUNNING)),
-      new SettleTaskStatus(status(REJECTED)),
-      new DesireTaskState(SHUTDOWN),
+      new SetTaskStatus(status(REJECTED)),
+      new SetDesiredState(SHUTDOWN),
     };
   }
 
@@ -120,7 +120,7 @@ final class TaskDeciderTest {
       value = TaskState.class,
       names = {"SHUTDOWN", "REMOVE"})
   void aTaskThatIsToEndIsNotAssigned(TaskState desired) {
-    task.told(create(null, RUNNING), new DesireTaskState(desired));
+    task.told(create(null, RUNNING), new SetDesiredState(desired));
 
     assertThat(task.ask(assign(HERE)))
         .isEqualTo(refused(new NotAssignable(ID, "desired " + desired)));
@@ -160,7 +160,7 @@ final class TaskDeciderTest {
 
     assertThat(task.ask(new ReportTaskStatus(HERE, status(REJECTED))))
         .isEqualTo(Decision.noChange());
-    assertThat(task.told(new SettleTaskStatus(status(TaskState.ORPHANED))).state().state())
+    assertThat(task.told(new SetTaskStatus(status(TaskState.ORPHANED))).state().state())
         .isEqualTo(TaskState.ORPHANED);
   }
 
@@ -191,7 +191,7 @@ final class TaskDeciderTest {
     task.told(create(null, RUNNING));
     TaskStatus why = new TaskStatus(Life.START, PENDING, "pending", "no suitable node", null, null);
 
-    assertThat(task.ask(new SettleTaskStatus(why))).isEqualTo(accepted(new TaskStatusChanged(why)));
+    assertThat(task.ask(new SetTaskStatus(why))).isEqualTo(accepted(new TaskStatusChanged(why)));
   }
 
   @ParameterizedTest
@@ -205,9 +205,9 @@ final class TaskDeciderTest {
     "REMOVE, SHUTDOWN, false",
   })
   void desiredStateNeverGoesBack(TaskState desired, TaskState asked, boolean taken) {
-    task.told(create(null, READY), new DesireTaskState(desired));
+    task.told(create(null, READY), new SetDesiredState(desired));
 
-    assertThat(task.tell(new DesireTaskState(asked)))
+    assertThat(task.tell(new SetDesiredState(asked)))
         .isEqualTo(taken ? accepted(new TaskDesired(asked)) : Decision.noChange());
     assertThat(task.state().desired()).isEqualTo(taken ? asked : desired);
   }
@@ -227,7 +227,7 @@ final class TaskDeciderTest {
     assertThat(task.state().runningAt()).isEqualTo(Life.START.plusSeconds(2));
     assertThat(task.state().endedAt()).isNull();
 
-    task.told(new ReportTaskStatus(HERE, status(SHUTDOWN)), new SettleTaskStatus(status(ORPHANED)));
+    task.told(new ReportTaskStatus(HERE, status(SHUTDOWN)), new SetTaskStatus(status(ORPHANED)));
     assertThat(task.state().runningAt()).isEqualTo(Life.START.plusSeconds(2));
     assertThat(task.state().endedAt()).isEqualTo(Life.START.plusSeconds(3));
   }
@@ -301,8 +301,8 @@ final class TaskDeciderTest {
       case 0 -> create(null, RUNNING);
       case 1, 2 -> assign(node);
       case 3, 4, 5, 6 -> new ReportTaskStatus(node, status(state));
-      case 7, 8 -> new SettleTaskStatus(status(state));
-      case 9, 10 -> new DesireTaskState(state);
+      case 7, 8 -> new SetTaskStatus(status(state));
+      case 9, 10 -> new SetDesiredState(state);
       default -> random.nextInt(5) == 0 ? new RemoveTask() : assign(node);
     };
   }

@@ -31,8 +31,8 @@ final class NodeLoginsTest {
     this.folder = folder;
   }
 
-  private static LoginSettings settings(String own) {
-    return LoginSettings.of(
+  private static RegistryLoginSettings settings(String own) {
+    return RegistryLoginSettings.of(
         ConfigFactory.parseString("skep.node-login {" + own + "}")
             .withFallback(ConfigFactory.defaultReferenceUnresolved()));
   }
@@ -140,7 +140,7 @@ final class NodeLoginsTest {
 
   @Test
   void dockerHubIsNamedAsInImages() {
-    LoginSettings hub = settings("registries = [\"docker.io/shop\"]");
+    RegistryLoginSettings hub = settings("registries = [\"docker.io/shop\"]");
 
     assertThat(hub.covers("shop/web:1@sha256:00")).isTrue();
     assertThat(hub.covers("nginx")).isFalse();

@@ -78,8 +78,8 @@ final class CassandraAccessTest {
     var keyspace = CassandraSettings.keyspace();
     try (var manager = new TestManager(server, keyspace, "m1", access)) {
       manager.won(1);
-      await().until(() -> manager.journal().unavailable().isPresent());
-      assertThat(manager.journal().unavailable().map(JournalUnavailableException::getMessage))
+      await().until(() -> manager.journal().whyUnavailable().isPresent());
+      assertThat(manager.journal().whyUnavailable().map(JournalUnavailableException::getMessage))
           .get()
           .asString()
           .contains("incorrect")

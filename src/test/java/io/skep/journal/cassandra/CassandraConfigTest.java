@@ -103,7 +103,7 @@ final class CassandraConfigTest {
   @Test
   void theSchemaIsForTheConfiguredKeyspace() {
     var all = over("skep.cassandra { keyspace = other, datacenter = dc9, replication-factor = 5 }");
-    var statements = Schema.statements(CassandraConfig.of(all), Schema.JOURNAL);
+    var statements = Schema.statements(CassandraConfig.of(all), Schema.JOURNAL_SCRIPT);
     assertThat(statements).hasSize(7);
     assertThat(statements.getFirst()).contains("EXISTS other").contains("'dc9': 5");
     assertThat(statements).noneMatch(one -> one.contains("skep."));

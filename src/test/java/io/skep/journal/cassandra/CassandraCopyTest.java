@@ -48,7 +48,7 @@ final class CassandraCopyTest {
       first = texts(raft.log());
     }
     Copied there = toCassandra((step, at, all) -> {});
-    assertThat(there.events()).isEqualTo(first.size());
+    assertThat(there.lastIndex()).isEqualTo(first.size());
 
     List<String> second;
     try (var manager = new TestManager(server, keyspace, "m1", CIPHER).elected(1)) {

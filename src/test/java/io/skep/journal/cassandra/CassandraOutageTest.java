@@ -45,7 +45,7 @@ final class CassandraOutageTest {
       var held = manager.offer("a", 2, "in doubt");
       assertUnavailable(held);
       assertUnavailable(manager.offer("b", 1, "never taken"));
-      assertThat(manager.journal().unavailable()).isPresent();
+      assertThat(manager.journal().whyUnavailable()).isPresent();
       assertThat(manager.journal().whenLeading())
           .as("nobody recovers meanwhile")
           .isCompletedExceptionally();
@@ -104,7 +104,7 @@ final class CassandraOutageTest {
     server.kill();
     try (var manager = new TestManager(server, keyspace, "m1")) {
       manager.won(1);
-      await().until(() -> manager.journal().unavailable().isPresent());
+      await().until(() -> manager.journal().whyUnavailable().isPresent());
       assertUnavailable(manager.offer("a", 1, "too early"));
       server.start();
       manager.elected(1);
@@ -142,7 +142,7 @@ final class CassandraOutageTest {
     await()
         .until(
             () ->
-                manager.journal().unavailable().isEmpty()
+                manager.journal().whyUnavailable().isEmpty()
                     && manager.journal().whenLeading().isDone());
   }
 }

@@ -140,8 +140,7 @@ final class DeposedLeaderTest {
   void theStartOfATermIsRecordedOnce() {
     try (var own = new TestKeyspace()) {
       var terms = own.tables().terms();
-      terms.claim(
-          terms.readOpenTermSerial(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
+      terms.claim(terms.readCurrentTerm(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
       assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
       assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
       assertThat(terms.recordStart(1, 99, "m1", Instant.EPOCH)).isFalse();
@@ -156,8 +155,8 @@ final class DeposedLeaderTest {
     }
     try (var stranger = new TestManager(server, keyspace, "stranger", new PlainCipher(2))) {
       stranger.won(9);
-      await().until(() -> stranger.journal().unavailable().isPresent());
-      assertThat(stranger.journal().unavailable().orElseThrow())
+      await().until(() -> stranger.journal().whyUnavailable().isPresent());
+      assertThat(stranger.journal().whyUnavailable().orElseThrow())
           .hasMessageContaining("another swarm");
     }
     try (var owner = new TestManager(server, keyspace, "owner").elected(2)) {

@@ -60,7 +60,7 @@ final class FakeElections implements SwarmJournal {
   }
 
   @Override
-  public Optional<JournalUnavailableException> unavailable() {
+  public Optional<JournalUnavailableException> whyUnavailable() {
     return Optional.empty();
   }
 

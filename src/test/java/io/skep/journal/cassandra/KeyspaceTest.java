@@ -48,7 +48,7 @@ final class KeyspaceTest {
             () ->
                 manager
                     .journal()
-                    .unavailable()
+                    .whyUnavailable()
                     .filter(why -> why.reason() == Reason.ANOTHER_SWARM)
                     .map(JournalUnavailableException::getMessage),
             Optional::isPresent)

@@ -103,7 +103,7 @@ final class TestManager implements EventLogContract.Journal {
     for (var text : texts) {
       long at = number + events.size();
       events.add(
-          new Append.Event(at, 1_000 + at, "", journal.sealer().sealEvent(text, entity, at)));
+          new Append.Event(at, 1_000 + at, "", journal.encryptor().encryptEvent(text, entity, at)));
     }
     var append = new Append(entity, "writer", events, new CompletableFuture<>());
     journal.write(append);
@@ -146,13 +146,13 @@ final class TestManager implements EventLogContract.Journal {
   String awaitLoss() {
     return await()
         .until(
-            () -> journal.unavailable().map(Throwable::getMessage).orElse(""),
+            () -> journal.whyUnavailable().map(Throwable::getMessage).orElse(""),
             words -> words.contains("has lost"));
   }
 
   /** Waits until this manager takes writes. */
   void awaitWell() {
-    await().until(() -> journal.unavailable().isEmpty() && journal.leadership().isReady());
+    await().until(() -> journal.whyUnavailable().isEmpty() && journal.leadership().isReady());
   }
 
   void awaitIndex(long index) {

@@ -33,7 +33,7 @@ final class ThreeNodesTest {
         CassandraConfig.of(
             ConfigFactory.parseString(String.join("\n", cluster.settings(KEYSPACE)))
                 .withFallback(ConfigFactory.load()));
-    cluster.administer(Schema.statements(config, Schema.JOURNAL).toArray(String[]::new));
+    cluster.administer(Schema.statements(config, Schema.JOURNAL_SCRIPT).toArray(String[]::new));
   }
 
   @AfterEach

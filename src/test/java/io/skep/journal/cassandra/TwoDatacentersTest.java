@@ -91,7 +91,7 @@ final class TwoDatacentersTest {
     assertThatThrownBy(() -> manager.write("in-doubt", 1, "without a majority"))
         .hasCauseInstanceOf(JournalUnavailableException.class);
     cluster.heal();
-    await().until(() -> manager.journal().unavailable().isEmpty());
+    await().until(() -> manager.journal().whyUnavailable().isEmpty());
     manager.write("after", 1, "with both again");
   }
 
@@ -106,7 +106,7 @@ final class TwoDatacentersTest {
         CassandraConfig.of(
             CassandraSettings.own(west, keyspace).withFallback(ConfigFactory.load()));
     cluster.administer(
-        Schema.statements(config, Schema.JOURNAL).stream()
+        Schema.statements(config, Schema.JOURNAL_SCRIPT).stream()
             .map(statement -> statement.replace("'datacenter1': 1", replicas))
             .toArray(String[]::new));
   }

@@ -47,7 +47,7 @@ final class FirstWriteTest {
       assertThat(begin(journal, true, "afterwards")).isEmpty();
 
       assertThat(journal.payloadsOf("a")).containsExactly("one");
-      assertThat(journal.journal().entities().inFlight("a")).isNull();
+      assertThat(journal.journal().entityWrites().inFlight("a")).isNull();
     }
   }
 
@@ -62,7 +62,7 @@ final class FirstWriteTest {
           List.of("one"),
           () -> {
             var _ =
-                raft.entities()
+                raft.entityWrites()
                     .inFlight("a")
                     .thenRun(() -> recovered.complete(raft.head("a").highestSequenceNr()));
             return true;

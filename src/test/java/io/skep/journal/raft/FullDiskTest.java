@@ -62,7 +62,7 @@ final class FullDiskTest {
       await().until(() -> !managers.leaderName().equals("m1"));
       managers.writeAll("a", 6, 10);
       Files.delete(ballast);
-      await().until(() -> managers.get("m1").unavailable().isEmpty());
+      await().until(() -> managers.get("m1").whyUnavailable().isEmpty());
       managers.awaitSame();
       assertThat(TestManagers.payloadsOf(managers.get("m1"), "a")).hasSize(10);
     }
@@ -113,7 +113,7 @@ final class FullDiskTest {
     long acknowledged;
     try (var journal = TestJournal.open(config)) {
       acknowledged = writeUntilRefused(journal);
-      assertThat(journal.journal().unavailable())
+      assertThat(journal.journal().whyUnavailable())
           .hasValueSatisfying(
               why ->
                   assertThat(why.reason()).isEqualTo(JournalUnavailableException.Reason.DISK_FULL));
@@ -122,7 +122,7 @@ final class FullDiskTest {
           .as("nobody else can have written, so reads go on")
           .hasValue(journal.log().lastIndex());
       Files.delete(ballast);
-      await().until(() -> journal.journal().unavailable().isEmpty());
+      await().until(() -> journal.journal().whyUnavailable().isEmpty());
       acknowledged = journal.journal().head("a").highestSequenceNr();
       journal.write("a", acknowledged + 1, "after");
     }

@@ -83,7 +83,7 @@ final class GroupCommitTest {
     open(1, false);
     var one = offer("a", 1);
     var two = offer("a", 2);
-    commit.hold();
+    commit.holdWrites();
     log.get(1).lost();
     log.get(0).lost();
     var three = offer("a", 3);
@@ -99,7 +99,7 @@ final class GroupCommitTest {
   void whoLeadsAgainIsSettledOnceWhatItHeldIsAnswered() {
     open(1, false);
     var held = offer("a", 1);
-    commit.hold();
+    commit.holdWrites();
     log.getFirst().lost();
     open(4, true);
     await(2);
@@ -115,7 +115,7 @@ final class GroupCommitTest {
   void writesFailWhenAnotherProcessLedInBetween() {
     open(1, false);
     var old = offer("a", 1);
-    commit.hold();
+    commit.holdWrites();
     log.getFirst().lost();
     open(5, false);
     assertThatThrownBy(old::join)

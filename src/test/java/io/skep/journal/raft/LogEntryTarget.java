@@ -24,7 +24,7 @@ public final class LogEntryTarget implements FuzzTarget {
                 new Operation.DeleteSnapshots("task|a", 0, 3, 0, Long.MAX_VALUE),
                 new Operation.DeleteEvents("task|a", 3)),
             List.of(
-                new Operation.SkipNumbers("task|a", 5, 6),
+                new Operation.SkipSequenceNrs("task|a", 5, 6),
                 new Operation.EmptyEvents("task|a", 4, List.of(digest))))
         .map(operations -> encode(new LogEntry(2, new UUID(1, 2), operations)))
         .toList();

@@ -100,7 +100,8 @@ public final class LongLog {
         numbers.remove(entity);
       }
       long time = event.recorded().meta().time().toEpochMilli();
-      EventBody body = new EventBody(time, "", journal.sealEvent(event.recorded(), entity, number));
+      EventBody body =
+          new EventBody(time, "", journal.encryptEvent(event.recorded(), entity, number));
       free.acquireUninterruptibly();
       var _ =
           journal
@@ -119,7 +120,7 @@ public final class LongLog {
       RaftJournal journal, String entity, long number, Recorded<?> event) {
     EventBody body =
         new EventBody(
-            event.meta().time().toEpochMilli(), "", journal.sealEvent(event, entity, number));
+            event.meta().time().toEpochMilli(), "", journal.encryptEvent(event, entity, number));
     return journal.write(new Operation.WriteEvents(entity, number, "writer", List.of(body)));
   }
 

@@ -26,11 +26,11 @@ final class LowSpacePolicyTest {
 
   @Test
   void aMemberThatStopsLaterIsStartedFromTheReserveTwiceAndThenOnlyWhenAsked() {
-    assertThat(low.tryUseStart()).isTrue();
+    assertThat(low.tryConsumeRestart()).isTrue();
     low.reset();
-    assertThat(IntStream.range(0, 10).filter(_ -> low.tryUseStart())).hasSize(2);
+    assertThat(IntStream.range(0, 10).filter(_ -> low.tryConsumeRestart())).hasSize(2);
     low.grantCleanupAllowance();
-    assertThat(IntStream.range(0, 10).filter(_ -> low.tryUseStart())).hasSize(3);
+    assertThat(IntStream.range(0, 10).filter(_ -> low.tryConsumeRestart())).hasSize(3);
   }
 
   @Test

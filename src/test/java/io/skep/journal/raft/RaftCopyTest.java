@@ -38,7 +38,7 @@ final class RaftCopyTest {
     try (var first = open("first", KEY)) {
       first.writeAll("b", 1, 20);
       long last = first.log().lastIndex();
-      assertThat(copy(last, KEY).events()).isEqualTo(last);
+      assertThat(copy(last, KEY).lastIndex()).isEqualTo(last);
       try (var second = open("second", KEY)) {
         assertThat(texts(second, last)).isEqualTo(texts(first, last));
         assertThat(second.log().get(last + 1).orElseThrow().term())

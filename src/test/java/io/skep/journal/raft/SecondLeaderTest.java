@@ -45,7 +45,7 @@ final class SecondLeaderTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(whole.unavailable().map(JournalUnavailableException::reason))
+                  assertThat(whole.whyUnavailable().map(JournalUnavailableException::reason))
                       .contains(Reason.DIVERGED));
       assertThat(TestManagers.payloadsOf(whole, "a")).containsExactly("a-1", "a-2 acknowledged");
     }

@@ -45,7 +45,7 @@ public final class TestJournal implements EventLogContract.Journal {
 
   /** Writes one event; the result completes when the log has it. */
   CompletableFuture<OperationResult> offer(String entity, long number, String text) {
-    var body = new EventBody(1_000 + number, "", journal.sealEvent(text, entity, number));
+    var body = new EventBody(1_000 + number, "", journal.encryptEvent(text, entity, number));
     return journal.write(new Operation.WriteEvents(entity, number, "writer", List.of(body)));
   }
 

@@ -211,7 +211,7 @@ public final class TestManagers implements AutoCloseable {
   /** Writes one event to a manager; the result completes when the log has it. */
   static CompletableFuture<OperationResult> offer(
       RaftJournal journal, String entity, long number, String text) {
-    var body = new EventBody(1_000 + number, "", journal.sealEvent(text, entity, number));
+    var body = new EventBody(1_000 + number, "", journal.encryptEvent(text, entity, number));
     return journal.write(new Operation.WriteEvents(entity, number, "writer", List.of(body)));
   }
 

@@ -31,7 +31,7 @@ final class EnsuredImageTest {
     MemoryLog log = new MemoryLog();
     log.write("service|web", new ServiceEvent.ServiceCreated(spec), Cause.event(0));
     NodeJob job = TestJobs.of(log.view(), (_, question, _) -> node.apply(question));
-    return new ImageDistributor(job, job.questions())
+    return new ImageDistributor(job, job.newClient())
         .ensure(new NodeId("n"), WEB, spec.taskTemplate(), () -> wanted);
   }
 

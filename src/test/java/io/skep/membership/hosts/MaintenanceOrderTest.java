@@ -86,7 +86,7 @@ final class MaintenanceOrderTest {
     Map<String, String> labels =
         Map.of(
             Maintenance.LABEL, String.valueOf(hasBegun),
-            RebootMark.LABEL, new RebootMark(Instant.EPOCH, "boot", marked).text());
+            RebootMark.LABEL, new RebootMark(Instant.EPOCH, "boot", marked).labelValue());
 
     assertThat(RebootMark.originalAvailability(node("a", false, false, true, present, labels)))
         .isEqualTo(own);

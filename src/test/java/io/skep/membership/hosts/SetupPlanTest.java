@@ -2,7 +2,7 @@ package io.skep.membership.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.membership.hosts.SetupPlan.Entry;
+import io.skep.membership.hosts.SetupPlan.JoinMode;
 import io.skep.membership.hosts.SetupPlan.Request;
 import io.skep.membership.hosts.SetupPlan.Step;
 import io.skep.membership.hosts.SetupPlan.Swarm;
@@ -70,11 +70,11 @@ final class SetupPlanTest {
     SetupPlan plan = plan(hosts(hosts), null);
 
     assertThat(plan.refusals()).isEmpty();
-    assertThat(plan.steps().getFirst().entry()).isEqualTo(Entry.CREATES);
+    assertThat(plan.steps().getFirst().joinMode()).isEqualTo(JoinMode.CREATES);
     assertThat(plan.steps())
-        .filteredOn(step -> step.entry() != Entry.JOINS_AS_WORKER)
+        .filteredOn(step -> step.joinMode() != JoinMode.JOINS_AS_WORKER)
         .hasSize(managers);
-    assertThat(plan.swarmLabels())
+    assertThat(plan.newSwarmLabels())
         .containsEntry("io.skep.data.move", "never")
         .containsEntry("io.skep.network.encrypted", "false");
   }
@@ -123,7 +123,9 @@ final class SetupPlanTest {
     assertThat(plan(apart, null).encrypts()).isTrue();
 
     List<HostFacts> together =
-        apart.stream().map(host -> host.with(HostFacts.REACHED_AT, host.get("address"))).toList();
+        apart.stream()
+            .map(host -> host.withValue(HostFacts.REACHED_AT, host.get("address")))
+            .toList();
     assertThat(plan(together, null).steps())
         .extracting(Step::address)
         .containsExactly("10.0.0.1", "10.0.0.2");
@@ -165,10 +167,10 @@ final class SetupPlanTest {
     List<HostFacts> third = List.of(host(3, "10.0.0.3"));
 
     SetupPlan own = plan(third, new Swarm("s", OWN, nodes, List.of()));
-    assertThat(own.steps()).extracting(Step::entry).containsExactly(Entry.JOINS_AS_MANAGER);
+    assertThat(own.steps()).extracting(Step::joinMode).containsExactly(JoinMode.JOINS_AS_MANAGER);
     assertThat(own.promotions()).containsExactly(nodes.get(1));
     SetupPlan other = plan(third, new Swarm("s", Map.of(), nodes, List.of()));
-    assertThat(other.steps()).extracting(Step::entry).containsExactly(Entry.JOINS_AS_WORKER);
+    assertThat(other.steps()).extracting(Step::joinMode).containsExactly(JoinMode.JOINS_AS_WORKER);
     assertThat(other.promotions()).isEmpty();
   }
 
@@ -187,7 +189,9 @@ final class SetupPlanTest {
             plan(List.of(host(2, "10.0.0.2")), swarm),
             plan(List.of(host(4, "10.0.0.4")), swarm, "h2"))) {
       assertThat(plan.removals()).extracting(ListedNode::id).containsExactly("n2");
-      assertThat(plan.steps()).extracting(Step::entry).containsExactly(Entry.JOINS_AS_MANAGER);
+      assertThat(plan.steps())
+          .extracting(Step::joinMode)
+          .containsExactly(JoinMode.JOINS_AS_MANAGER);
       assertThat(plan.refusals()).hasSize(isRefused ? 1 : 0);
     }
     assertThat(plan(List.of(), swarm, "h1").refusals())
@@ -212,7 +216,7 @@ final class SetupPlanTest {
                 .map(
                     it ->
                         nodes.containsKey(it.hostname())
-                            ? it.with(HostFacts.NODE, nodes.get(it.hostname()).id())
+                            ? it.withValue(HostFacts.NODE_ID, nodes.get(it.hostname()).id())
                             : it)
                 .toList();
         plan =
@@ -223,15 +227,16 @@ final class SetupPlanTest {
                     : new Swarm("s", OWN, List.copyOf(nodes.values()), List.of()));
         assertThat(plan.refusals()).as("seed %d", seed).isEmpty();
         assertThat(plan.steps())
-            .filteredOn(it -> it.entry() == Entry.CREATES)
+            .filteredOn(it -> it.joinMode() == JoinMode.CREATES)
             .hasSize(nodes.isEmpty() ? 1 : 0);
         Stream.concat(
                 plan.steps().stream()
-                    .filter(step -> step.entry() != Entry.IS_MEMBER)
+                    .filter(step -> step.joinMode() != JoinMode.IS_MEMBER)
                     .map(
                         step ->
                             Map.entry(
-                                step.host().hostname(), step.entry() != Entry.JOINS_AS_WORKER)),
+                                step.host().hostname(),
+                                step.joinMode() != JoinMode.JOINS_AS_WORKER)),
                 plan.promotions().stream().map(node -> Map.entry(node.name(), true)))
             .limit(random.nextInt(4))
             .forEach(
@@ -241,7 +246,7 @@ final class SetupPlanTest {
                         node(Integer.parseInt(it.getKey().substring(1)), it.getValue(), "ready")));
       } while (named < total
           || !plan.promotions().isEmpty()
-          || plan.steps().stream().anyMatch(it -> it.entry() != Entry.IS_MEMBER));
+          || plan.steps().stream().anyMatch(it -> it.joinMode() != JoinMode.IS_MEMBER));
       assertThat(nodes.values())
           .hasSize(total)
           .filteredOn(ListedNode::isManager)

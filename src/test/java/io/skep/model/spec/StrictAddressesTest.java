@@ -51,7 +51,7 @@ final class StrictAddressesTest {
     "10.0.0.0, ''"
   })
   void aStoredBlockIsShownWithTheMeaningThatItHad(String stored, String shown) {
-    assertThat(StrictAddresses.normalizeBlock(stored)).isEqualTo(shown);
-    assertThat(StrictAddresses.isBlock(stored)).isEqualTo(stored.equals(shown));
+    assertThat(StrictAddresses.normalizeCidr(stored)).isEqualTo(shown);
+    assertThat(StrictAddresses.isCidr(stored)).isEqualTo(stored.equals(shown));
   }
 }

@@ -82,7 +82,7 @@ public final class TemplateTarget implements FuzzTarget {
     String source = new String(input, UTF_8);
     Optional<String> fault = Template.findSyntaxError(source);
     try {
-      String text = Template.expand(source, TASK.dot());
+      String text = Template.expand(source, TASK.templateData());
       require(fault.isEmpty(), "what expands causes no warning");
       require(source.contains("{{") || text.equals(source), "plain text stays as it is");
       return true;

@@ -32,7 +32,7 @@ final class TemplateTest {
       Map.of("secret", arguments -> "s-" + String.join("", arguments));
 
   private static String expand(String source) {
-    return Template.expand(source, TASK.dot(), FUNCTIONS);
+    return Template.expand(source, TASK.templateData(), FUNCTIONS);
   }
 
   @ParameterizedTest
@@ -100,9 +100,11 @@ final class TemplateTest {
 
   @Test
   void anEmptyMapIsFalseForFunctionsToo() {
-    Object dot = Map.of("Labels", Map.of());
+    TaskContext task = new TaskContext("s", "web", Map.of(), "n", "h", "linux", "x", "t", "t", "1");
 
-    assertThat(Template.expand("{{not .Labels}} {{or .Labels 1}}", dot, Map.of()))
+    assertThat(
+            Template.expand(
+                "{{not .Service.Labels}} {{or .Service.Labels 1}}", task.templateData(), Map.of()))
         .isEqualTo("true 1");
   }
 
@@ -119,7 +121,7 @@ final class TemplateTest {
   @Test
   void aConfigOfTheGreatestSizeExpands() {
     String line = "a={{.Task.Slot}}\n";
-    int lines = PayloadSpecs.CONFIG_LIMIT / line.length();
+    int lines = PayloadSpecs.CONFIG_LIMIT_BYTES / line.length();
 
     assertThat(expand(line.repeat(lines))).isEqualTo("a=1\n".repeat(lines));
   }

@@ -23,16 +23,17 @@ final class PeerReachabilityTest {
 
   @Test
   void whoHasJustComeBackIsNotChosen() {
-    peerReachability.update(List.of(leader, second, third), 1);
-    peerReachability.update(List.of(leader, follower("m2", Reachability.UNREACHABLE), third), 2);
-    peerReachability.update(List.of(leader, second, third), 3);
+    peerReachability.recordReachable(List.of(leader, second, third), 1);
+    peerReachability.recordReachable(
+        List.of(leader, follower("m2", Reachability.UNREACHABLE), third), 2);
+    peerReachability.recordReachable(List.of(leader, second, third), 3);
     assertThat(peerReachability.mostStableFirst(List.of(leader, second, third)))
         .containsExactly(third, second);
   }
 
   @Test
   void whoDoesNotAnswerNowIsNotChosen() {
-    peerReachability.update(List.of(leader, second, third), 1);
+    peerReachability.recordReachable(List.of(leader, second, third), 1);
     var silent = follower("m2", Reachability.UNREACHABLE);
     assertThat(peerReachability.mostStableFirst(List.of(leader, silent, third)))
         .containsExactly(third);
@@ -42,7 +43,7 @@ final class PeerReachabilityTest {
   @Test
   void whoWasNeverNotedIsChosenIfThereIsNoOther() {
     assertThat(peerReachability.mostStableFirst(List.of(leader, second))).containsExactly(second);
-    peerReachability.update(List.of(leader, third), 1);
+    peerReachability.recordReachable(List.of(leader, third), 1);
     assertThat(peerReachability.mostStableFirst(List.of(leader, second, third)))
         .containsExactly(third, second);
   }

@@ -132,7 +132,7 @@ final class LogInspectionTest {
             LogCorruptException.class,
             refused -> {
               assertThat(refused.file()).isEqualTo(open);
-              assertThat(refused.offset()).isEqualTo(offset);
+              assertThat(refused.byteOffset()).isEqualTo(offset);
             });
     assertThat(Files.readAllBytes(open)).isEqualTo(content);
   }

@@ -41,7 +41,7 @@ final class ViewCheckpointsTest {
   @BeforeEach
   void store() throws IOException {
     log = history(1);
-    events = new EventHistory(log).after(0, Integer.MAX_VALUE);
+    events = new EventHistory(log).eventsAfter(0, Integer.MAX_VALUE);
     store(LIMITS);
   }
 
@@ -100,7 +100,7 @@ final class ViewCheckpointsTest {
       assertThat(log.lastIndex() - from).isBetween(0L, (long) DISTANCE);
       assertThat(checkpoints.latestEventTime())
           .isAfterOrEqualTo(events.get((int) from - 1).recorded().meta().time());
-      live.feed(new EventHistory(log).after(from, DISTANCE));
+      live.feed(new EventHistory(log).eventsAfter(from, DISTANCE));
       assertThat(live.current()).isEqualTo(viewAt(log.lastIndex()));
     }
   }

@@ -1,9 +1,9 @@
 package io.skep.agent.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.ImageExchange.ImageSink;
+import io.skep.agent.engine.ImageExchange.ImageSource;
 import io.skep.agent.engine.ImageExchange.Layer;
-import io.skep.agent.engine.ImageExchange.Sink;
-import io.skep.agent.engine.ImageExchange.Source;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads an image from containerd's blobs, because {@code docker save} would read every layer. */
-final class ContainerdFiles implements Source {
+final class ContainerdFiles implements ImageSource {
   private static final int MAX_INDEX_DEPTH = 3;
 
   private final Path blobs;
@@ -34,7 +34,7 @@ final class ContainerdFiles implements Source {
 
   private static Optional<ContainerdFiles> find(
       Path blobs, String digest, JsonNode inspected, int depth) throws IOException {
-    JsonNode manifest = ImageDocuments.JSON.readTree(ImageDocuments.read(blobs, digest));
+    JsonNode manifest = ImageDocuments.JSON.readTree(ImageDocuments.readVerified(blobs, digest));
     for (JsonNode each : manifest.path("manifests")) {
       if (depth > 0 && hasBlob(blobs, each)) {
         var found = find(blobs, each.path("digest").asText(), inspected, depth - 1);
@@ -46,7 +46,7 @@ final class ContainerdFiles implements Source {
     if (!manifest.has("config") || !hasBlob(blobs, manifest.path("config"))) {
       return Optional.empty();
     }
-    byte[] config = ImageDocuments.read(blobs, manifest.at("/config/digest").asText());
+    byte[] config = ImageDocuments.readVerified(blobs, manifest.at("/config/digest").asText());
     List<Layer> layers =
         manifest
             .path("layers")
@@ -79,9 +79,9 @@ final class ContainerdFiles implements Source {
   }
 
   /** Whether the image's index lists platforms that are not stored here, which implies a pull. */
-  static boolean isPartial(Path blobs, String id) throws IOException {
+  static boolean lacksSomePlatforms(Path blobs, String id) throws IOException {
     for (JsonNode each :
-        ImageDocuments.JSON.readTree(ImageDocuments.read(blobs, id)).path("manifests")) {
+        ImageDocuments.JSON.readTree(ImageDocuments.readVerified(blobs, id)).path("manifests")) {
       if (!hasBlob(blobs, each)) {
         return true;
       }
@@ -107,11 +107,11 @@ final class ContainerdFiles implements Source {
   }
 
   @Override
-  public void write(Set<Layer> requested, Sink sink) throws IOException {
+  public void write(Set<Layer> requested, ImageSink sink) throws IOException {
     for (Layer layer : requested) {
       try (InputStream in =
           Files.newInputStream(blobs.resolve(ImageDocuments.hex(layer.digest())))) {
-        Tar.copy(in, sink.layer(layer), layer.size(), Tar.newBuffer());
+        Tar.copyExactly(in, sink.layer(layer), layer.size(), Tar.newBuffer());
       }
     }
   }

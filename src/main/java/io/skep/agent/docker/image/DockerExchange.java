@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +40,7 @@ public final class DockerExchange implements ImageExchange {
   private static final int MAX_CACHE_ENTRIES = 1000;
   private static final Pattern IMAGE_ID = Pattern.compile("(sha256:)?[0-9a-f]+");
 
-  private final ImageRoutes engine;
+  private final EngineImageApi engine;
   private final boolean sameHost;
   private final Map<String, String> configDigests = boundedCache();
   private final Map<String, Long> layerSizes = boundedCache();
@@ -50,9 +49,9 @@ public final class DockerExchange implements ImageExchange {
   private volatile @Nullable Store store;
 
   /** The engine's image store. The directory is empty if the Skep daemon cannot see it. */
-  record Store(boolean containerd, Optional<Path> directory, Platform platform) {}
+  record Store(boolean isContainerd, Optional<Path> directory, Platform platform) {}
 
-  public DockerExchange(ImageRoutes engine, boolean sameHost) {
+  public DockerExchange(EngineImageApi engine, boolean sameHost) {
     this.engine = engine;
     this.sameHost = sameHost;
   }
@@ -104,7 +103,7 @@ public final class DockerExchange implements ImageExchange {
 
   private String configDigest(JsonNode image) {
     String engineId = image.path("Id").asText();
-    String cached = store().containerd() ? configDigests.get(engineId) : engineId;
+    String cached = store().isContainerd() ? configDigests.get(engineId) : engineId;
     if (cached == null) {
       try {
         cached = ImageDocuments.digest(source(image, false).config());
@@ -172,8 +171,9 @@ public final class DockerExchange implements ImageExchange {
   private boolean isPulled(JsonNode image) {
     Optional<Path> blobs = store().directory().map(ImageDirectory::blobs);
     try {
-      return store().containerd()
-          ? blobs.isPresent() && ContainerdFiles.isPartial(blobs.get(), image.path("Id").asText())
+      return store().isContainerd()
+          ? blobs.isPresent()
+              && ContainerdFiles.lacksSomePlatforms(blobs.get(), image.path("Id").asText())
           : !image.path("RepoDigests").isEmpty();
     } catch (IOException unreadable) {
       return false;
@@ -192,7 +192,7 @@ public final class DockerExchange implements ImageExchange {
    * Returns the name by which to run an image. One with only pinned or build tags cannot be run by
    * its ID, a digest or such a tag, because that would bypass the access check on its name.
    */
-  public String runnable(String reference) {
+  public String runnableName(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
     boolean isAbsent = pinned.map(it -> !hasPinnedTag(it)).orElseGet(() -> isPrivate(reference));
     String name = pinned.map(PinnedImage::tag).orElse(reference);
@@ -209,7 +209,7 @@ public final class DockerExchange implements ImageExchange {
   private boolean isPrivate(String reference) {
     boolean mayBePrivate =
         reference.contains("@")
-            ? store().containerd()
+            ? store().isContainerd()
             : IMAGE_ID.matcher(reference).matches() || isPrivateTag(reference);
     return mayBePrivate
         && inspectIfValid(reference)
@@ -229,7 +229,7 @@ public final class DockerExchange implements ImageExchange {
       return true;
     }
     // 128 is Docker's limit for a tag; a long name is cut to fit it.
-    boolean isShortened = image.tag().length() - image.repository().length() > 128;
+    boolean isTagTruncated = image.tag().length() - image.repository().length() > 128;
     Predicate<JsonNode> hasSameId = found -> configDigest(found).equals(image.id());
     Optional<JsonNode> named =
         inspect(image.name())
@@ -241,7 +241,7 @@ public final class DockerExchange implements ImageExchange {
                         .findFirst())
             .or(
                 () ->
-                    isShortened
+                    isTagTruncated
                         ? inspectByPrefix(image.name()).filter(hasSameId).findFirst()
                         : Optional.empty())
             .or(() -> inspect(image.id()).filter(hasSameId).filter(_ -> hasContainerOf(image)));
@@ -272,21 +272,21 @@ public final class DockerExchange implements ImageExchange {
   }
 
   @Override
-  public Source open(PinnedImage image, boolean forceExport) throws IOException {
+  public ImageSource open(PinnedImage image, boolean forceExport) throws IOException {
     return source(
         inspectPinned(image)
             .orElseThrow(() -> new IOException("it does not have the image any more")),
         forceExport);
   }
 
-  private Source source(JsonNode image, boolean forceExport) throws IOException {
+  private ImageSource source(JsonNode image, boolean forceExport) throws IOException {
     String id = image.path("Id").asText();
     Path directory = store().directory().filter(_ -> !forceExport).orElse(null);
     try {
       if (directory != null) {
-        return store().containerd()
+        return store().isContainerd()
             ? ContainerdFiles.open(ImageDirectory.blobs(directory), image)
-            : new ClassicFiles(directory, id, layerSizes);
+            : new Overlay2ImageFiles(directory, id, layerSizes);
       }
     } catch (IOException e) {
       LOG.debug("image {} is exported, as its files cannot be read: {}", id, e.toString());
@@ -318,7 +318,7 @@ public final class DockerExchange implements ImageExchange {
 
   /** Removes what a failed load left, because containerd keeps an image it could not unpack. */
   void discard(String id) {
-    if (store().containerd() && inspect(id).filter(it -> tags(it).isEmpty()).isPresent()) {
+    if (store().isContainerd() && inspect(id).filter(it -> tags(it).isEmpty()).isPresent()) {
       engine.remove(id);
     }
   }

@@ -1,9 +1,9 @@
 package io.skep.agent.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.agent.engine.ImageExchange.ImageSink;
+import io.skep.agent.engine.ImageExchange.ImageSource;
 import io.skep.agent.engine.ImageExchange.Layer;
-import io.skep.agent.engine.ImageExchange.Sink;
-import io.skep.agent.engine.ImageExchange.Source;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Reads an image through {@code docker save}, which works with any image store and on any host. The
  * archive's manifest comes last, so the archive is fetched twice instead of buffered on disk.
  */
-final class ExportedImage implements Source {
+final class ExportedImage implements ImageSource {
   private static final int MAX_BUFFERED_BYTES = 16 << 20;
   private static final int MAX_ENTRIES = 10_000;
 
@@ -103,7 +103,7 @@ final class ExportedImage implements Source {
   }
 
   @Override
-  public void write(Set<Layer> requested, Sink sink) throws IOException {
+  public void write(Set<Layer> requested, ImageSink sink) throws IOException {
     Set<Layer> remaining = new HashSet<>(requested);
     if (remaining.isEmpty()) {
       return;
@@ -114,7 +114,7 @@ final class ExportedImage implements Source {
           if (layer == null || !remaining.remove(layer)) {
             return 0;
           }
-          Tar.copy(in, sink.layer(layer), layer.size(), Tar.newBuffer());
+          Tar.copyExactly(in, sink.layer(layer), layer.size(), Tar.newBuffer());
           return layer.size();
         });
     if (!remaining.isEmpty()) {

@@ -32,7 +32,7 @@ final class ImageDocuments {
     return digest.substring("sha256:".length());
   }
 
-  static byte[] read(Path directory, String digest) throws IOException {
+  static byte[] readVerified(Path directory, String digest) throws IOException {
     try (InputStream in = Files.newInputStream(directory.resolve(hex(digest)))) {
       byte[] bytes = in.readNBytes(MAX_DOCUMENT_BYTES);
       if (!digest(bytes).equals(digest)) {

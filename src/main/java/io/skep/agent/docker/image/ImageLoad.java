@@ -59,7 +59,7 @@ final class ImageLoad implements ImageExchange.Load {
         Stream.concat(
                     missing.stream().map(Layer::size),
                     documents.values().stream().map(it -> (long) it.length))
-                .mapToLong(size -> Tar.header("", 0).length + size + Tar.padding(size))
+                .mapToLong(size -> Tar.header("", 0).length + size + Tar.paddingBytes(size))
                 .sum()
             + Tar.endOfArchive().length;
     out.write(
@@ -158,7 +158,7 @@ final class ImageLoad implements ImageExchange.Load {
   private void beginEntry(String name, long size) throws IOException {
     out.write(new byte[pendingPadding]);
     out.write(Tar.header(name, size));
-    pendingPadding = Tar.padding(size);
+    pendingPadding = Tar.paddingBytes(size);
   }
 
   @Override

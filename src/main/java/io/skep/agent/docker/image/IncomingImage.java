@@ -28,7 +28,7 @@ final class IncomingImage {
   private static final int MAX_COMPARED_IMAGES = 40;
 
   private final DockerExchange exchange;
-  private final ImageRoutes engine;
+  private final EngineImageApi engine;
   private final DockerExchange.Store store;
   private final PinnedImage image;
   private final byte[] config;
@@ -37,7 +37,7 @@ final class IncomingImage {
 
   IncomingImage(
       DockerExchange exchange,
-      ImageRoutes engine,
+      EngineImageApi engine,
       PinnedImage image,
       byte[] config,
       List<Layer> offered)
@@ -69,12 +69,12 @@ final class IncomingImage {
     Set<Layer> missing = new LinkedHashSet<>(layers.subList(countPresentLayers(), layers.size()));
     requireFreeSpace(missing.stream().mapToLong(Layer::size).sum());
     byte[] manifest = ImageLoad.manifest(config, layers);
-    String id = store.containerd() ? ImageDocuments.digest(manifest) : image.id();
+    String id = store.isContainerd() ? ImageDocuments.digest(manifest) : image.id();
     Map<String, byte[]> documents =
-        store.containerd()
+        store.isContainerd()
             ? ImageLoad.containerdDocuments(config, manifest)
             : ImageLoad.classicDocuments(config, layers);
-    String path = engine.versioned("/images/load?quiet=1");
+    String path = engine.withVersionPrefix("/images/load?quiet=1");
     return new ImageLoad(
         engine.connect(), path, missing, documents, error -> finishLoad(id, error));
   }
@@ -118,7 +118,7 @@ final class IncomingImage {
       }
       if (other != null && shared > maxShared) {
         maxShared =
-            Math.max(maxShared, store.containerd() ? adoptStoredLayers(other, shared) : shared);
+            Math.max(maxShared, store.isContainerd() ? adoptStoredLayers(other, shared) : shared);
       }
     }
     return maxShared;

@@ -51,7 +51,7 @@ final class Tar {
         String linkTarget = header[156] == '2' ? text(header, 157, 100) : "";
         read = visitor.visit(new Entry(text(header, 0, 100), size, linkTarget), in);
       }
-      in.skipNBytes(size - read + padding(size));
+      in.skipNBytes(size - read + paddingBytes(size));
     }
   }
 
@@ -88,7 +88,7 @@ final class Tar {
     return header.put(148, "%06o\0".formatted(checksum).getBytes(UTF_8)).array();
   }
 
-  static int padding(long size) {
+  static int paddingBytes(long size) {
     return Math.floorMod(-size, BLOCK_BYTES);
   }
 
@@ -96,7 +96,8 @@ final class Tar {
     return new byte[2 * BLOCK_BYTES];
   }
 
-  static void copy(InputStream in, OutputStream out, long size, byte[] buffer) throws IOException {
+  static void copyExactly(InputStream in, OutputStream out, long size, byte[] buffer)
+      throws IOException {
     for (long remaining = size; remaining > 0; ) {
       int read = in.read(buffer, 0, (int) Math.min(remaining, buffer.length));
       if (read < 0) {

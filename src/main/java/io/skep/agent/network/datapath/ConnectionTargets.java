@@ -22,7 +22,8 @@ import java.util.Set;
  * connection's packets to its first destination, so entries for endpoints that are gone must be
  * flushed, or their clients would hang. Comparing two of these snapshots shows which to flush.
  *
- * @param targets the addresses in each network; {@link NetworkEngine#MESH} stands for the mesh
+ * @param targets the addresses in each network; {@link NetworkEngine#MESH_NETWORK_ID} stands for
+ *     the mesh
  * @param udpPorts the published UDP ports that have a ready task
  */
 public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
@@ -35,7 +36,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     SILENT,
     UNREADY,
     /** A service's virtual IP that has a ready task behind it. */
-    SERVED
+    LIVE_VIP
   }
 
   /** Which of the conntrack entries for an address to flush. */
@@ -53,8 +54,8 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
       return switch (this) {
         case ALL -> true;
         case UDP -> udp;
-        case UDP_AND_UNANSWERED -> udp || !connection.answered();
-        case UNTRANSLATED_UDP -> udp && !connection.translated();
+        case UDP_AND_UNANSWERED -> udp || !connection.hasSeenReply();
+        case UNTRANSLATED_UDP -> udp && !connection.isNatted();
       };
     }
   }
@@ -75,7 +76,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     BitSet udp = new BitSet();
     for (ServiceEndpoint service : state.services().values()) {
       if (!endpoints.readyTasks(service.id()).isEmpty()) {
-        service.virtualIps().forEach((id, vip) -> put(next, endpoints, id, vip, Status.SERVED));
+        service.virtualIps().forEach((id, vip) -> put(next, endpoints, id, vip, Status.LIVE_VIP));
         for (PortConfig port : service.ports()) {
           if ("udp".equalsIgnoreCase(port.protocol())) {
             udp.set((int) port.publishedPort());
@@ -83,7 +84,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
         }
       }
     }
-    next.put(NetworkEngine.MESH, meshTargets(state, containers));
+    next.put(NetworkEngine.MESH_NETWORK_ID, meshTargets(state, containers));
     return new ConnectionTargets(next, udp);
   }
 
@@ -109,13 +110,13 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
 
   private Map<String, Status> meshTargets(
       NetworkState state, Collection<NetworkedContainer> containers) {
-    Map<String, Status> before = targets.getOrDefault(NetworkEngine.MESH, Map.of());
+    Map<String, Status> before = targets.getOrDefault(NetworkEngine.MESH_NETWORK_ID, Map.of());
     Map<String, Status> mesh = new HashMap<>();
     for (NetworkedContainer container : containers) {
       TaskEndpoint task = state.tasks().get(container.task());
       boolean publishes = state.publishesPorts(container.task());
       for (Map<String, String> each : List.of(container.addresses(), container.addresses6())) {
-        String address = each.get(NetworkEngine.MESH);
+        String address = each.get(NetworkEngine.MESH_NETWORK_ID);
         // The task of a removed service keeps its connections while it stops.
         if (address != null && (publishes || before.containsKey(address))) {
           mesh.put(address, task != null && task.ready() ? Status.READY : Status.UNREADY);
@@ -143,7 +144,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
       old.forEach(
           (address, oldStatus) -> {
             Status newStatus = now.get(address);
-            if (newStatus == null && oldStatus != Status.SERVED) {
+            if (newStatus == null && oldStatus != Status.LIVE_VIP) {
               stale.put(InetAddress.ofLiteral(address), FlushScope.ALL);
             } else if (oldStatus == Status.READY && newStatus != oldStatus) {
               FlushScope scope =
@@ -153,7 +154,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
           });
       now.forEach(
           (address, newStatus) -> {
-            if (newStatus == Status.SERVED && old.get(address) != newStatus) {
+            if (newStatus == Status.LIVE_VIP && old.get(address) != newStatus) {
               stale.put(InetAddress.ofLiteral(address), FlushScope.UNTRANSLATED_UDP);
             }
           });
@@ -169,7 +170,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
       ConnectionTargets before, Map<Long, Set<String>> namespaces, StaleConnections background) {
     BitSet opened = (BitSet) udpPorts.clone();
     opened.andNot(before.udpPorts);
-    Map<InetAddress, FlushScope> onHost = staleSince(before, Set.of(NetworkEngine.MESH));
+    Map<InetAddress, FlushScope> onHost = staleSince(before, Set.of(NetworkEngine.MESH_NETWORK_ID));
     // Synchronous, because Docker Engine reuses a stopped container's address for the next.
     if (!onHost.isEmpty() || !opened.isEmpty()) {
       TrackedConnections.flush( // PID 0: the host's namespace

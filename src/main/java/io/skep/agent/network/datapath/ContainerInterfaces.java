@@ -58,7 +58,7 @@ public record ContainerInterfaces(
 
   static ContainerInterfaces of(
       NetworkedContainer container, NetworkState state, PacketSizes sizes, Links host) {
-    String meshAddress = container.addresses().getOrDefault(NetworkEngine.MESH, "");
+    String meshAddress = container.addresses().getOrDefault(NetworkEngine.MESH_NETWORK_ID, "");
     Map<String, Integer> overlayMtus = new HashMap<>();
     Set<String> unusableGateways = new HashSet<>();
     for (String id : Overlays.networkIds(container)) {
@@ -74,7 +74,7 @@ public record ContainerInterfaces(
         container.addresses6().keySet().stream()
             .map(state.networks()::get)
             .anyMatch(network -> network != null && !network.internal());
-    String meshAddress6 = container.addresses6().getOrDefault(NetworkEngine.MESH, "");
+    String meshAddress6 = container.addresses6().getOrDefault(NetworkEngine.MESH_NETWORK_ID, "");
     boolean needsIpv6 =
         !meshAddress.isEmpty()
             && (ipv6Outbound || state.publishesPorts(container.task()))
@@ -114,17 +114,18 @@ public record ContainerInterfaces(
             .withAddress(address)
             .ifPresent(
                 device ->
-                    steps.attempt(address, () -> configureOverlay(kernel, pid, device, address)));
+                    steps.applyRoutine(
+                        address, () -> configureOverlay(kernel, pid, device, address)));
       }
       Link device = meshAddress.isEmpty() ? null : devices.withAddress(meshAddress).orElse(null);
       if (device != null && !router.isEmpty()) {
-        steps.attempt(meshAddress, () -> routeReplies(kernel, device, meshAddress, router));
+        steps.applyRoutine(meshAddress, () -> routeReplies(kernel, device, meshAddress, router));
       }
       if (device != null && !meshAddress6.isEmpty()) {
-        steps.attempt(meshAddress6, () -> configureIpv6(kernel, pid, device));
+        steps.applyRoutine(meshAddress6, () -> configureIpv6(kernel, pid, device));
       }
       if (!overlayMtus.isEmpty()) {
-        steps.attempt("half-closed connections", () -> HalfClosedTimeout.extendIn(pid));
+        steps.applyRoutine("half-closed connections", () -> HalfClosedTimeout.extendIn(pid));
       }
       for (String gateway : unusableGateways) {
         kernel.remove(
@@ -149,7 +150,7 @@ public record ContainerInterfaces(
           List.of(
               "/proc/sys/net/ipv4/conf/" + device.name() + "/arp_notify",
               HostIpv6.sysctlPath(device.name(), "ndisc_notify"))) {
-        announce.attempt(setting, () -> new Sysctl(setting, "1").writeIn(pid));
+        announce.applyRoutine(setting, () -> new Sysctl(setting, "1").writeIn(pid));
       }
       kernel.change(LinkChanges.setMac(device.index(), OverlayNames.mac(address)));
     }
@@ -171,7 +172,7 @@ public record ContainerInterfaces(
     new Sysctl(HostIpv6.sysctlPath(device.name(), "accept_ra"), "0").writeIn(pid);
     new Sysctl(HostIpv6.sysctlPath(device.name(), "disable_ipv6"), "0").writeIn(pid);
     kernel.change(LinkChanges.addAddress(device.index(), Address.of(meshAddress6 + "/64")));
-    String host = IpBlock.text(IpBlock.plus(IpBlock.first(meshAddress6 + "/64"), 1));
+    String host = IpBlock.text(IpBlock.plus(IpBlock.firstAddress(meshAddress6 + "/64"), 1));
     if (ipv6Outbound) {
       kernel.change(
           new Route(

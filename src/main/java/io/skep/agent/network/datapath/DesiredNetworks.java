@@ -3,7 +3,7 @@ package io.skep.agent.network.datapath;
 import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.PacketSizes;
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
 import io.skep.agent.network.state.Endpoints;
 import io.skep.agent.network.state.NetworkState;
@@ -77,7 +77,7 @@ public record DesiredNetworks(
     List<OverlayNetwork> networks = layout.networks();
     Gateways gateways = layout.gateways();
     List<VxlanDevice> devices = new ArrayList<>();
-    String tunnelAddress = MeshAddresses.tunnel(self.number());
+    String tunnelAddress = MeshAddresses.tunnelAddress(self.number());
     PacketSizes sizes = state.packetSizes();
     for (OverlayNetwork network : networks) {
       String from = network.isEncrypted() ? tunnelAddress : sourceAddress;
@@ -91,16 +91,16 @@ public record DesiredNetworks(
               gateways.networks().contains(network)));
     }
     Map<TableRef, Ruleset> tables = new LinkedHashMap<>();
-    boolean published = !Mesh.publishedPorts(state).isEmpty();
+    boolean published = !RoutingMesh.publishedPorts(state).isEmpty();
     boolean meshEncrypted = Tunnel.carriesMesh(state.networks().values());
     // Also needed without published ports: its table drops VXLAN packets from non-members.
     boolean mesh = published || !networks.isEmpty();
     if (mesh) {
       Map<String, NetworkedContainer> byTask = new HashMap<>();
       containers.forEach(each -> byTask.put(each.task().isEmpty() ? each.id() : each.task(), each));
-      Mesh routingMesh = new Mesh(endpoints, self, byTask, isPortFree);
+      RoutingMesh routingMesh = new RoutingMesh(endpoints, self, byTask, isPortFree);
       devices.add(routingMesh.device(meshEncrypted ? tunnelAddress : sourceAddress));
-      tables.put(new TableRef(0, Mesh.TABLE), routingMesh.table(layout, state.port()));
+      tables.put(new TableRef(0, RoutingMesh.TABLE), routingMesh.table(layout, state.port()));
     }
     VirtualIps virtualIps = new VirtualIps(endpoints);
     if (!gateways.networks().isEmpty()) {
@@ -118,7 +118,7 @@ public record DesiredNetworks(
     }
     for (NetworkedContainer container : containers) {
       container.addresses().forEach(addAddress);
-      if (container.addresses().containsKey(NetworkEngine.MESH)) {
+      if (container.addresses().containsKey(NetworkEngine.MESH_NETWORK_ID)) {
         bridgedPids.add(container.pid());
       }
       Set<String> joined = Overlays.networkIds(container);

@@ -38,14 +38,14 @@ public final class GatewayReconciler {
 
   private final Netlink hostNetlink;
   private final Netlink gatewayNetlink;
-  private final long pid;
+  private final long gatewayPid;
   private final Repairs repairs;
 
   private GatewayReconciler(
-      Netlink hostNetlink, Netlink gatewayNetlink, long pid, Repairs repairs) {
+      Netlink hostNetlink, Netlink gatewayNetlink, long gatewayPid, Repairs repairs) {
     this.hostNetlink = hostNetlink;
     this.gatewayNetlink = gatewayNetlink;
-    this.pid = pid;
+    this.gatewayPid = gatewayPid;
     this.repairs = repairs;
   }
 
@@ -76,10 +76,10 @@ public final class GatewayReconciler {
       Set<String> ports = new HashSet<>();
       for (OverlayNetwork network : desired.networks()) {
         ports.add(Gateways.vethName(network));
-        host.named(OverlayNames.bridge(network.vxlan()))
+        host.named(OverlayNames.bridgeDevice(network.vxlan()))
             .ifPresent(
                 bridge ->
-                    repairs.attempt(
+                    repairs.applyRoutine(
                         "the gateway in " + bridge.name(),
                         () ->
                             reconciler.reconcileNetwork(
@@ -111,7 +111,7 @@ public final class GatewayReconciler {
       }
       create(
           new NewLink(port, "", mtu, 0),
-          new NewLink(bridge.name(), Gateways.mac(network), mtu, pid));
+          new NewLink(bridge.name(), Gateways.mac(network), mtu, gatewayPid));
       hostEnd = Links.read(hostNetlink).named(port).orElseThrow(IOException::new);
       gatewayEnd = Links.read(gatewayNetlink).named(bridge.name()).orElseThrow(IOException::new);
     }
@@ -147,9 +147,9 @@ public final class GatewayReconciler {
 
   private void create(NewLink hostEnd, NewLink gatewayEnd) throws IOException {
     for (Sysctl setting : ROUTER_SYSCTLS) {
-      setting.writeIn(pid);
+      setting.writeIn(gatewayPid);
     }
-    HalfClosedTimeout.extendIn(pid);
+    HalfClosedTimeout.extendIn(gatewayPid);
     gatewayNetlink.change(LinkChanges.setUp(Links.index(gatewayNetlink, "lo")));
     hostNetlink.change(LinkChanges.addVeth(hostEnd, gatewayEnd));
     new Sysctl(HostIpv6.sysctlPath(hostEnd.name(), "disable_ipv6"), "1").write();

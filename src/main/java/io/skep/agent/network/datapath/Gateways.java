@@ -32,7 +32,7 @@ public record Gateways(long pid, List<OverlayNetwork> networks) {
 
   /** Whether the host itself has the address of this network's gateway. */
   static boolean isOnHost(OverlayNetwork network, Links host) {
-    return host.named(OverlayNames.bridge(network.vxlan()))
+    return host.named(OverlayNames.bridgeDevice(network.vxlan()))
         .filter(bridge -> bridge.hasAddress(OverlayNames.gateway(network)))
         .isPresent();
   }

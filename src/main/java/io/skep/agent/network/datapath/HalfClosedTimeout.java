@@ -1,6 +1,6 @@
 package io.skep.agent.network.datapath;
 
-import io.skep.agent.engine.HostParameters;
+import io.skep.agent.engine.HostSysctls;
 import io.skep.agent.netlink.ContainerSockets;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +26,7 @@ final class HalfClosedTimeout {
 
   /** Sets the sysctl in a process's network namespace, unless somebody has changed it there. */
   static void extendIn(long pid) throws IOException {
-    if (ContainerSockets.open(pid, () -> HostParameters.value(SYSCTL)).equals(DEFAULT_SECONDS)) {
+    if (ContainerSockets.open(pid, () -> HostSysctls.value(SYSCTL)).equals(DEFAULT_SECONDS)) {
       new Sysctl(SYSCTL, EXTENDED_SECONDS).writeIn(pid);
     }
   }

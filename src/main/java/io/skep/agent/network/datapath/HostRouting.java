@@ -89,7 +89,8 @@ public final class HostRouting {
       link.addresses().stream()
           .filter(
               address ->
-                  !address.isIpv6() && address.prefixLength() == MeshAddresses.BLOCK.prefixLength())
+                  !address.isIpv6()
+                      && address.prefixLength() == MeshAddresses.ADDRESS_RANGE.prefixLength())
           .forEach(
               address ->
                   legacyAddressDeletions.add(LinkChanges.deleteAddress(link.index(), address)));
@@ -120,7 +121,7 @@ public final class HostRouting {
       desired.add(Route.of(TABLE_BASE, Address.of(neighbour), device, "").withMtu(mtu));
       desired.add(
           RoutingRule.forDestination(
-              priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.BLOCK, TABLE_BASE));
+              priority - 1, ipv6 ? MeshAddresses.BLOCK6 : MeshAddresses.ADDRESS_RANGE, TABLE_BASE));
       // Packets from other nodes, and reverse-path checks for replies, carry the mark too, but must
       // use the main table. A mask of -N, with N a power of two, matches N marks.
       desired.add(
@@ -168,7 +169,7 @@ public final class HostRouting {
   void removeObsolete() throws InterruptedException {
     repairs.remove(kernel, DESCRIPTION, obsolete);
     legacyAddressDeletions.forEach(
-        deletion -> repairs.attempt(DESCRIPTION, () -> kernel.remove(deletion)));
+        deletion -> repairs.applyRoutine(DESCRIPTION, () -> kernel.remove(deletion)));
     if (obsolete.stream().anyMatch(HostRouting::isLegacy)) {
       var _ = Shell.run("nft delete table " + LEGACY_NFT_TABLE);
     }

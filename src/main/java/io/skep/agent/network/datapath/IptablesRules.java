@@ -142,7 +142,10 @@ final class IptablesRules {
         output.stream().anyMatch(line -> line.contains(" -d 169.254.0.0/16 "))
             ? List.of(
                 "OUTPUT -o " + Tunnel.DEVICE + " -p udp -m udp --dport " + vxlanPort + suffix,
-                "OUTPUT -d " + MeshAddresses.BLOCK + " -m conntrack --ctstate DNAT" + suffix)
+                "OUTPUT -d "
+                    + MeshAddresses.ADDRESS_RANGE
+                    + " -m conntrack --ctstate DNAT"
+                    + suffix)
             : List.of());
   }
 

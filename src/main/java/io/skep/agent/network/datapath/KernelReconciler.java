@@ -96,8 +96,8 @@ public final class KernelReconciler {
         commands.addAll(IptablesRules.repairCommands(actual, desired, vxlanPort));
       } else if (!desired.mesh() && (before == null || before.mesh())) {
         // Turns forwarding off before removing the table that restricts it.
-        repairs.attempt("the host's parameters", () -> MeshIpv6.remove(kernel));
-        commands.add(deleteCommand(new TableRef(0, Mesh.TABLE)));
+        repairs.applyRoutine("the host's parameters", () -> MeshIpv6.remove(kernel));
+        commands.add(deleteCommand(new TableRef(0, RoutingMesh.TABLE)));
         commands.add(new RepairCommand("", IptablesRules.removalScript()));
       }
       if (baseline == null || !desired.bridgedPids().equals(baseline.bridgedPids())) {

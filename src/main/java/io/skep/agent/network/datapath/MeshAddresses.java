@@ -31,7 +31,7 @@ public final class MeshAddresses {
   /** Its packets get this firewall mark plus N. Avoids the bits 0xff0000, which Tailscale uses. */
   public static final int PACKET_MARK = 0x5300_0000;
 
-  public static final Address BLOCK = Address.of("169.254.64.0/18");
+  public static final Address ADDRESS_RANGE = Address.of("169.254.64.0/18");
 
   static final Address BLOCK6 = Address.of("fd53:6b65:7000::/64");
 
@@ -56,7 +56,7 @@ public final class MeshAddresses {
   }
 
   /** Returns a node's address in the WireGuard tunnel, avoiding the range that clouds use. */
-  public static String tunnel(int node) {
+  public static String tunnelAddress(int node) {
     long cloudOffset = FIRST_TUNNEL_ADDRESS + node - CLOUD_RANGE_START;
     boolean inCloudRange = cloudOffset >= 0 && cloudOffset < CLOUD_RANGE_SIZE;
     return Ipv4Block.text(FIRST_TUNNEL_ADDRESS + (inCloudRange ? MAX_NODES + cloudOffset : node));

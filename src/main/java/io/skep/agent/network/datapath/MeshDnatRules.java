@@ -1,7 +1,7 @@
 package io.skep.agent.network.datapath;
 
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
 import io.skep.agent.network.datapath.MeshPorts.PortGroup;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.model.address.PublishScope;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,12 +61,12 @@ public final class MeshDnatRules {
   }
 
   /** Adds a group's rules. With {@code masquerade}, tasks see a node's address as the client. */
-  void publish(PortGroup group, List<Destinations> versions, boolean masquerade) {
+  void publish(PortGroup group, List<Destinations> perIpVersion, boolean masquerade) {
     String protocol = group.first().protocol();
     String name = protocol + "_" + group.first().number();
     List<PortRun> runs = runs(group, port -> true);
     List<String> clientRules = new ArrayList<>();
-    for (Destinations destinations : versions) {
+    for (Destinations destinations : perIpVersion) {
       clientRules.addAll(clientRules(group, destinations));
       List<String> local =
           destinations.local().isEmpty() ? destinations.fallback() : destinations.local();
@@ -76,15 +76,15 @@ public final class MeshDnatRules {
     if (table.hasChain("own_" + name)) {
       dispatch("own", protocol, runs, "own_" + name);
     }
-    List<PortRun> free = runs(group, isPortFree);
-    if (!clientRules.isEmpty() && !free.isEmpty()) {
+    List<PortRun> freeRuns = runs(group, isPortFree);
+    if (!clientRules.isEmpty() && !freeRuns.isEmpty()) {
       if (group.first().overlapsHostResolver()) {
         String exceptLocalhost =
             isPortFree.test(group.first().atLocalhost()) ? "ip daddr != 127.0.0.1 " : "";
         table.rule("all_" + name, exceptLocalhost + "ip daddr 127.0.0.0/8 return");
       }
       clientRules.forEach(rule -> table.rule("all_" + name, rule));
-      dispatch(PUBLISHED, protocol, free, "all_" + name);
+      dispatch(PUBLISHED, protocol, freeRuns, "all_" + name);
     }
     if (masquerade) {
       runs.forEach(run -> masquerade(protocol, run));
@@ -94,9 +94,7 @@ public final class MeshDnatRules {
   private static List<String> clientRules(PortGroup group, Destinations destinations) {
     PublishScope scope = group.first().scope();
     List<String> blocks =
-        scope.blocks().stream()
-            .filter(block -> block.contains(":") == destinations.ipv6())
-            .toList();
+        scope.cidrs().stream().filter(block -> block.contains(":") == destinations.ipv6()).toList();
     if (blocks.isEmpty()) {
       return List.of();
     }
@@ -145,7 +143,7 @@ public final class MeshDnatRules {
     if (group.needsTargetMap()) {
       return " : " + protocol + " dport map @targets_" + protocol;
     }
-    return group.oneTarget() ? " : " + group.targets().getFirst() : "";
+    return group.sameTarget() ? " : " + group.targets().getFirst() : "";
   }
 
   /** Returns a DNAT statement that picks one of the addresses at random for each connection. */

@@ -1,7 +1,7 @@
 package io.skep.agent.network.datapath;
 
 import io.skep.agent.engine.HostIpv6;
-import io.skep.agent.engine.HostParameters;
+import io.skep.agent.engine.HostSysctls;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.netlink.Address;
 import io.skep.agent.netlink.LinkChanges;
@@ -38,7 +38,7 @@ final class MeshIpv6 {
   }
 
   private static List<Address> addresses(String bridge) {
-    String first = IpBlock.text(IpBlock.plus(IpBlock.first(subnet(bridge)), 1));
+    String first = IpBlock.text(IpBlock.plus(IpBlock.firstAddress(subnet(bridge)), 1));
     return List.of(Address.of(first + "/64"), Address.of(LINK_LOCAL));
   }
 
@@ -50,8 +50,7 @@ final class MeshIpv6 {
     }
     for (Address address : addresses(bridge.name())) {
       // The engine may remove the bridge at any time, and one with a small MTU has no IPv6.
-      if (!bridge.addresses().contains(address)
-          && HostParameters.value(ipv6On.file()).equals("0")) {
+      if (!bridge.addresses().contains(address) && HostSysctls.value(ipv6On.file()).equals("0")) {
         kernel.change(LinkChanges.addAddress(bridge.index(), address));
       }
     }
@@ -62,8 +61,8 @@ final class MeshIpv6 {
    * uplinks. Bridges that were added later belong to containers or virtual machines, and are
    * exempt.
    */
-  static List<String> transitRules(boolean needed) {
-    if (!HostIpv6.wasForwardingOff() && (!needed || HostIpv6.isForwarding())) {
+  static List<String> transitRules(boolean enablesForwarding) {
+    if (!HostIpv6.wasForwardingOff() && (!enablesForwarding || HostIpv6.isForwarding())) {
       return List.of();
     }
     List<String> uplinks =
@@ -104,7 +103,7 @@ final class MeshIpv6 {
               && link.addresses().stream()
                   .anyMatch(each -> each.isIpv6() && !each.ip().isLinkLocalAddress());
     }
-    HostParameters.restore(
+    HostSysctls.restore(
         engineUsesIpv6 ? file -> !file.matches(".*/(forwarding|accept_ra)") : _ -> true);
   }
 }

@@ -1,6 +1,6 @@
 package io.skep.agent.network.datapath;
 
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.model.address.PublishLabels;
 import io.skep.model.address.PublishScope;
@@ -41,14 +41,14 @@ record MeshPorts(
    * Ports of one service with the same protocol and addresses, in ascending order, and the target
    * port of each. Either all or none of them equal their target port.
    */
-  record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean oneTarget) {
+  record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean sameTarget) {
     PublishedPort first() {
       return ports.getFirst();
     }
 
     /** Whether the kernel must look up each port's target in a map. */
     boolean needsTargetMap() {
-      return !oneTarget && targets.getFirst() != first().number();
+      return !sameTarget && targets.getFirst() != first().number();
     }
   }
 

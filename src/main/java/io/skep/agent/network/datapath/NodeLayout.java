@@ -25,7 +25,7 @@ public record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links
     Links host = Links.read(0); // 0: in this thread's network namespace
     List<OverlayNetwork> networks =
         state.networks().values().stream()
-            .filter(network -> host.named(OverlayNames.bridge(network.vxlan())).isPresent())
+            .filter(network -> host.named(OverlayNames.bridgeDevice(network.vxlan())).isPresent())
             .filter(usable)
             .toList();
     List<OverlayNetwork> inNamespace =
@@ -40,7 +40,7 @@ public record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links
   /** The bridges' device indexes, which change when the engine re-creates a network. */
   public List<Integer> bridgeIndexes() {
     return networks.stream()
-        .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
+        .flatMap(network -> host.named(OverlayNames.bridgeDevice(network.vxlan())).stream())
         .map(Links.Link::index)
         .toList();
   }

@@ -76,7 +76,7 @@ public final class Overlays {
         network.vxlan(),
         source,
         mtu,
-        OverlayNames.bridge(network.vxlan()),
+        OverlayNames.bridgeDevice(network.vxlan()),
         "",
         Set.of(),
         remotes,
@@ -85,7 +85,7 @@ public final class Overlays {
 
   public static Set<String> networkIds(NetworkedContainer container) {
     Set<String> joined = new HashSet<>(container.addresses().keySet());
-    joined.remove(NetworkEngine.MESH);
+    joined.remove(NetworkEngine.MESH_NETWORK_ID);
     return joined;
   }
 }

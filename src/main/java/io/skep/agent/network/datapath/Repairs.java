@@ -28,7 +28,7 @@ final class Repairs {
   /** Records a difference, described for the log, and applies the change that fixes it. */
   void repair(String description, Change change) {
     recordDifference(description);
-    attempt(description, change);
+    applyRoutine(description, change);
   }
 
   /** Records a difference that the caller fixes itself. */
@@ -37,7 +37,7 @@ final class Repairs {
   }
 
   /** Applies a routine change, which is not recorded as a difference. */
-  void attempt(String description, Change change) {
+  void applyRoutine(String description, Change change) {
     try {
       change.apply();
     } catch (IOException e) {
@@ -97,7 +97,7 @@ final class Repairs {
   }
 
   void remove(Netlink kernel, String description, List<TableEntry> obsolete) {
-    attempt(
+    applyRoutine(
         description,
         () -> {
           for (TableEntry each : obsolete) {

@@ -66,7 +66,7 @@ final class ShortcutRules {
   /** Returns chains that drop a bridge's frames to the host; they change if it is re-created. */
   static String guardChains(Gateways gateways, Links host) {
     return gateways.networks().stream()
-        .flatMap(network -> host.named(OverlayNames.bridge(network.vxlan())).stream())
+        .flatMap(network -> host.named(OverlayNames.bridgeDevice(network.vxlan())).stream())
         .map(
             bridge ->
                 "chain bridge%d { type filter hook ingress device \"%s\" priority 0; policy drop; }\n"
@@ -79,7 +79,7 @@ final class ShortcutRules {
     StringBuilder text = new StringBuilder(guardChains(gateways, host));
     for (OverlayNetwork network : gateways.networks()) {
       Set<String> localAddresses = addresses.getOrDefault(network.id(), Set.of());
-      host.named(OverlayNames.bridge(network.vxlan()))
+      host.named(OverlayNames.bridgeDevice(network.vxlan()))
           .ifPresent(
               bridge ->
                   text.append(

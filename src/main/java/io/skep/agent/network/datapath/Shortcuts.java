@@ -52,22 +52,26 @@ public final class Shortcuts {
    * somebody else had changed the rules, which is checked only if {@code detectChanges} is set.
    */
   public boolean reconcile(
-      Gateways gateways, Map<String, Set<String>> addresses, boolean readKernel)
+      Gateways gateways, Map<String, Set<String>> addresses, boolean detectChanges)
       throws IOException, InterruptedException {
-    String desired = ShortcutRules.allChains(gateways, addresses, host(gateways));
+    String desired = ShortcutRules.allChains(gateways, addresses, hostLinks(gateways));
     boolean changed = false;
-    if (readKernel && possiblyChanged && desired.equals(requested) && !accepted.isEmpty()) {
+    if (detectChanges && possiblyChanged && desired.equals(requested) && !accepted.isEmpty()) {
       changed = isChanged();
       possiblyChanged = false;
     }
     for (int attempt = 1; changed || !desired.equals(requested); attempt++) {
       String errors = write(desired);
       String next =
-          errors.isEmpty() ? desired : ShortcutRules.allChains(gateways, addresses, host(gateways));
+          errors.isEmpty()
+              ? desired
+              : ShortcutRules.allChains(gateways, addresses, hostLinks(gateways));
       if (next.equals(desired) || attempt == MAX_ATTEMPTS) {
         boolean rejected = !errors.isEmpty() && !desired.isEmpty();
         warnOnce(
-            rejected ? errors + write(ShortcutRules.guardChains(gateways, host(gateways))) : "");
+            rejected
+                ? errors + write(ShortcutRules.guardChains(gateways, hostLinks(gateways)))
+                : "");
         requested = desired;
         possiblyChanged = false;
         break;
@@ -86,7 +90,7 @@ public final class Shortcuts {
     return !actual.equals(referenceListing);
   }
 
-  private static Links host(Gateways gateways) throws IOException {
+  private static Links hostLinks(Gateways gateways) throws IOException {
     return gateways.networks().isEmpty() ? Links.NONE : Links.read(0); // 0: the host's namespace
   }
 

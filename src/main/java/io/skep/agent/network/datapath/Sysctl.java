@@ -1,6 +1,6 @@
 package io.skep.agent.network.datapath;
 
-import io.skep.agent.engine.HostParameters;
+import io.skep.agent.engine.HostSysctls;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.netlink.ContainerSockets;
 import java.io.IOException;
@@ -24,7 +24,7 @@ public record Sysctl(String file, String value) {
 
   /** Whether the kernel has another value; false if the sysctl does not exist. */
   public boolean differs() {
-    String current = HostParameters.value(file);
+    String current = HostSysctls.value(file);
     return !current.isEmpty() && !current.equals(value);
   }
 
@@ -36,9 +36,9 @@ public record Sysctl(String file, String value) {
   /** Sets it on the host. Saves a bridge's old value, because the bridge may outlast the swarm. */
   void write() throws IOException {
     if (isBridgeSysctl()) {
-      HostParameters.saveOriginal(file);
+      HostSysctls.saveOriginal(file);
     }
-    HostParameters.write(file, value);
+    HostSysctls.write(file, value);
   }
 
   /** Sets it in the network namespace of a process. */
@@ -46,7 +46,7 @@ public record Sysctl(String file, String value) {
     ContainerSockets.open(
         pid,
         () -> {
-          HostParameters.write(file, value);
+          HostSysctls.write(file, value);
           return this;
         });
   }

@@ -54,8 +54,8 @@ public final class TrackedConnections {
       InetAddress server,
       int serverPort,
       int originalPort,
-      boolean answered,
-      boolean translated) {}
+      boolean hasSeenReply,
+      boolean isNatted) {}
 
   /** Deletes the matching entries in the namespace of a process, or of this thread if pid is 0. */
   static void flush(long pid, Predicate<Connection> filter) {

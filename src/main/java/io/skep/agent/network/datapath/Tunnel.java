@@ -27,7 +27,7 @@ public record Tunnel(
 
   /** A node's address in the tunnel is derived from its number in the routing mesh. */
   static Tunnel of(Collection<Peer> nodes, Peer self, int vxlanPort, int mtu, boolean keepAlive) {
-    int port = OverlayNames.tunnelPort(vxlanPort);
+    int port = OverlayNames.encryptedPort(vxlanPort);
     SortedMap<String, Remote> remotes = new TreeMap<>();
     for (Peer peer : nodes) {
       if (!peer.id().equals(self.id()) && !underlayAddress(peer, true).isEmpty()) {
@@ -35,7 +35,7 @@ public record Tunnel(
         remotes.put(peer.tunnelKey(), new Remote(underlayAddress(peer, true), host + ":" + port));
       }
     }
-    return new Tunnel(MeshAddresses.tunnel(self.number()), port, mtu, keepAlive, remotes);
+    return new Tunnel(MeshAddresses.tunnelAddress(self.number()), port, mtu, keepAlive, remotes);
   }
 
   /** Whether the routing mesh uses the tunnel, because the ingress network is encrypted. */
@@ -48,6 +48,6 @@ public record Tunnel(
     if (!encrypted || peer.address().isEmpty()) {
       return peer.address();
     }
-    return peer.tunnelKey().isEmpty() ? "" : MeshAddresses.tunnel(peer.number());
+    return peer.tunnelKey().isEmpty() ? "" : MeshAddresses.tunnelAddress(peer.number());
   }
 }

@@ -149,7 +149,7 @@ public final class VirtualIps {
             .map(
                 each ->
                     "iifname \"%1$s\" oifname \"%1$s\" accept"
-                        .formatted(OverlayNames.bridge(each.vxlan())))
+                        .formatted(OverlayNames.bridgeDevice(each.vxlan())))
             .toList();
     return serviceRules(gateways.ids()).with("within", sameBridgeRules, GATEWAY_CHAINS);
   }

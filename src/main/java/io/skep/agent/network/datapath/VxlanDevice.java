@@ -20,7 +20,7 @@ import java.util.Set;
  */
 record VxlanDevice(
     String name,
-    long id,
+    long vni,
     String local,
     int mtu,
     String master,
@@ -45,7 +45,7 @@ record VxlanDevice(
   }
 
   Links.Vxlan vxlan(int vxlanPort) {
-    return new Links.Vxlan(id, vxlanPort, local);
+    return new Links.Vxlan(vni, vxlanPort, local);
   }
 
   boolean equalsIgnoringEntries(VxlanDevice other) {
@@ -57,7 +57,7 @@ record VxlanDevice(
   }
 
   private VxlanDevice withEntries(Map<String, String> remotes, Map<String, String> neighbours) {
-    return new VxlanDevice(name, id, local, mtu, master, mac, addresses, remotes, neighbours);
+    return new VxlanDevice(name, vni, local, mtu, master, mac, addresses, remotes, neighbours);
   }
 
   /** Returns a copy with only those entries that the other device does not have. */
@@ -67,18 +67,18 @@ record VxlanDevice(
   }
 
   /** Returns the device's neighbour and forwarding entries, and its bridge's entries for it. */
-  Set<Neighbour> entries(int index) {
+  Set<Neighbour> entries(int ifindex) {
     Set<Neighbour> entries = new HashSet<>();
     remotes.forEach(
         (entryMac, node) -> {
-          entries.add(new Neighbour(Neighbour.Table.VXLAN, index, entryMac, node));
+          entries.add(new Neighbour(Neighbour.Table.VXLAN, ifindex, entryMac, node));
           if (!master.isEmpty()) {
-            entries.add(new Neighbour(Neighbour.Table.BRIDGE, index, entryMac, ""));
+            entries.add(new Neighbour(Neighbour.Table.BRIDGE, ifindex, entryMac, ""));
           }
         });
     neighbours.forEach(
         (address, entryMac) ->
-            entries.add(new Neighbour(Neighbour.Table.ADDRESSES, index, entryMac, address)));
+            entries.add(new Neighbour(Neighbour.Table.ARP_ND, ifindex, entryMac, address)));
     return entries;
   }
 }

@@ -58,7 +58,7 @@ final class VxlanReconciler {
       VxlanDevice removed = before.get(i).without(desired.get(i));
       VxlanDevice added = desired.get(i).without(before.get(i));
       if (!removed.equals(added)) {
-        repairs.attempt(
+        repairs.applyRoutine(
             added.name(),
             () -> {
               int index = Links.index(kernel, added.name());

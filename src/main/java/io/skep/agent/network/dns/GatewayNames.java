@@ -33,7 +33,8 @@ record GatewayNames(Set<String> names) {
     Set<String> names = new HashSet<>();
     for (NetworkedContainer container : containers) {
       container.gatewayNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
-      String address = container.addresses().get(NetworkEngine.MESH); // also the gateway bridge
+      String address =
+          container.addresses().get(NetworkEngine.MESH_NETWORK_ID); // also the gateway bridge
       if (address != null && !container.gatewayNames().isEmpty()) {
         names.add(ReverseMap.fromAddress(InetAddress.ofLiteral(address)).toString(true));
       }

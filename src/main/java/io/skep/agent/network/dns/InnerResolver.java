@@ -54,7 +54,8 @@ final class InnerResolver implements Closeable {
   /** The timeout for a name in one of the engine's local networks. */
   private static final int LOCAL_TIMEOUT_MILLIS = 1_000;
 
-  private record DnsView(NameTable names, NetworkedContainer container, GatewayNames hidden) {}
+  private record DnsView(
+      NameTable names, NetworkedContainer container, GatewayNames gatewayNames) {}
 
   private final Semaphore forwardPermits;
   private final NameServerPorts ports;
@@ -69,13 +70,13 @@ final class InnerResolver implements Closeable {
   InnerResolver(
       NameTable names,
       NetworkedContainer container,
-      GatewayNames hidden,
+      GatewayNames gatewayNames,
       Executor threads,
       Semaphore forwardPermits)
       throws IOException {
     this.forwardPermits = forwardPermits;
     this.threads = threads;
-    this.view = new DnsView(names, container, hidden);
+    this.view = new DnsView(names, container, gatewayNames);
     InetSocketAddress address = new InetSocketAddress(ENGINE_RESOLVER, PORT);
     this.ports =
         ContainerSockets.open(
@@ -118,8 +119,8 @@ final class InnerResolver implements Closeable {
         new Message(query), query, current.container(), current.names(), overTcp);
   }
 
-  void update(NameTable names, NetworkedContainer container, GatewayNames hidden) {
-    view = new DnsView(names, container, hidden);
+  void update(NameTable names, NetworkedContainer container, GatewayNames gatewayNames) {
+    view = new DnsView(names, container, gatewayNames);
   }
 
   private byte[] answer(byte[] query, boolean overTcp) throws IOException, InterruptedException {
@@ -137,7 +138,7 @@ final class InnerResolver implements Closeable {
     }
     forwardPermits.acquire();
     try {
-      if (current.hidden().mustHide(request, current.container())) {
+      if (current.gatewayNames().mustHide(request, current.container())) {
         return resolveWithoutGatewayNames(request, query, current, overTcp);
       }
       long pid = current.container().pid();
@@ -220,7 +221,7 @@ final class InnerResolver implements Closeable {
   /** Skips a flow that has had no reply yet, because flushing it would lose the reply. */
   private static boolean goesToEngine(Connection connection) {
     return connection.protocol() == TrackedConnections.IPPROTO_UDP
-        && connection.answered()
+        && connection.hasSeenReply()
         && connection.server().getHostAddress().equals(ENGINE_RESOLVER)
         && connection.serverPort() != PORT
         && connection.serverPort() != PORT + 1;

@@ -38,19 +38,21 @@ public final class InnerResolvers implements Closeable {
   public Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> hostAddresses) {
     Map<Long, List<String>> rules = new HashMap<>();
-    GatewayNames hidden = GatewayNames.of(containers);
+    GatewayNames hiddenNames = GatewayNames.of(containers);
     clients(names, containers)
         .forEach(
             (pid, container) -> {
               try {
                 InnerResolver resolver = byPid.get(pid);
                 if (resolver == null) {
-                  resolver = new InnerResolver(names, container, hidden, THREADS, forwardPermits);
+                  resolver =
+                      new InnerResolver(names, container, hiddenNames, THREADS, forwardPermits);
                   byPid.put(pid, resolver);
                   newlyOpened.add(pid);
                 }
                 boolean upstreamUnreachable =
-                    hasResolver(container) && !names.isReachableFrom(container, hostAddresses);
+                    usesNodeNameServer(container)
+                        && !names.isReachableFrom(container, hostAddresses);
                 rules.put(pid, resolver.rules(container, upstreamUnreachable));
               } catch (IOException e) {
                 LOG.debug("no resolver in container {}", container.name(), e);
@@ -59,7 +61,7 @@ public final class InnerResolvers implements Closeable {
     return rules;
   }
 
-  private static boolean hasResolver(NetworkedContainer container) {
+  private static boolean usesNodeNameServer(NetworkedContainer container) {
     return Ipv4Block.address(container.resolver()).isPresent();
   }
 
@@ -70,13 +72,13 @@ public final class InnerResolvers implements Closeable {
   /** Replaces the resolvers' records, and closes the resolvers of containers that are gone. */
   public void update(NameTable names, List<NetworkedContainer> containers) throws IOException {
     Map<Long, NetworkedContainer> clients = clients(names, containers);
-    GatewayNames hidden = GatewayNames.of(containers);
+    GatewayNames hiddenNames = GatewayNames.of(containers);
     for (Map.Entry<Long, InnerResolver> each : byPid.entrySet()) {
       NetworkedContainer container = clients.get(each.getKey());
       if (container == null) {
         each.getValue().close();
       } else {
-        each.getValue().update(names, container, hidden);
+        each.getValue().update(names, container, hiddenNames);
       }
     }
     byPid.keySet().retainAll(clients.keySet());
@@ -88,7 +90,7 @@ public final class InnerResolvers implements Closeable {
       NameTable names, List<NetworkedContainer> containers) {
     Map<Long, NetworkedContainer> clients = new HashMap<>();
     containers.stream()
-        .filter(each -> names.hasAny(each.addresses().keySet()) || hasResolver(each))
+        .filter(each -> names.hasAnyNetwork(each.addresses().keySet()) || usesNodeNameServer(each))
         .forEach(each -> clients.put(each.pid(), each));
     return clients;
   }

@@ -53,7 +53,7 @@ public final class NameTable {
         .findFirst();
   }
 
-  boolean hasAny(Collection<String> networks) {
+  boolean hasAnyNetwork(Collection<String> networks) {
     return networks.stream().anyMatch(localNetworks::contains);
   }
 

@@ -29,7 +29,7 @@ public final class NetworkNames {
   enum Rank {
     READY,
     /** Was ready until its node stopped responding. */
-    SILENT,
+    NODE_UNRESPONSIVE,
     /** A task that is starting or stopping, or a service without a ready task. */
     UNREADY
   }
@@ -86,7 +86,7 @@ public final class NetworkNames {
     if (!task.ready()) {
       return Rank.UNREADY;
     }
-    return state.isReady(task) ? Rank.READY : Rank.SILENT;
+    return state.isReady(task) ? Rank.READY : Rank.NODE_UNRESPONSIVE;
   }
 
   private void put(String name, Rank rank, List<String> addresses) {

@@ -2,7 +2,7 @@ package io.skep.agent.network.probe;
 
 import io.skep.agent.network.datapath.MeshAddresses;
 import io.skep.agent.network.datapath.Tunnel;
-import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.Endpoint;
 import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,8 @@ record AllowRule(
   }
 
   /** Returns the rules that let a probe pass, even through bridges that are created later. */
-  static List<AllowRule> of(FirewallProbe probe, boolean stateful) {
-    End to = probe.target();
+  static List<AllowRule> of(FirewallProbe probe, boolean canMatchState) {
+    Endpoint to = probe.dnatTarget();
     return switch (probe.kind()) {
       case OVERLAY -> List.of(forward(OVERLAY_BRIDGES, OVERLAY_BRIDGES, State.ANY));
       case OUTBOUND, MASQUERADED ->
@@ -42,9 +42,10 @@ record AllowRule(
                       Stream.of(
                           forward(bridge, to.device(), State.ANY),
                           forward(to.device(), bridge, State.ESTABLISHED)))
-              .filter(rule -> stateful || rule.state() == State.ANY)
+              .filter(rule -> canMatchState || rule.state() == State.ANY)
               .toList();
-      case MESH, MESH_ARRIVING -> stateful ? dnatRules() : statelessPortRules(probe);
+      case MESH_FROM_CLIENT, MESH_FROM_NODE ->
+          canMatchState ? dnatRules() : statelessPortRules(probe);
       // The tunnel is the WireGuard device of encrypted networks.
       case FROM_TUNNEL -> List.of(udp("input", Tunnel.DEVICE, "", "", to.port()));
       case INTO_TUNNEL -> List.of(udp("output", "", Tunnel.DEVICE, "", to.port()));
@@ -59,7 +60,8 @@ record AllowRule(
    */
   static Optional<AllowRule> reversePathExemption(FirewallProbe probe, String rules) {
     boolean bridged = probe.kind() == TrafficKind.OVERLAY && rules.contains("fib saddr .");
-    boolean marked = probe.kind() == TrafficKind.MESH_ARRIVING && rules.contains("fib saddr . iif");
+    boolean marked =
+        probe.kind() == TrafficKind.MESH_FROM_NODE && rules.contains("fib saddr . iif");
     String device = bridged ? OVERLAY_BRIDGES : MeshAddresses.DEVICE;
     return bridged || marked
         ? Optional.of(new AllowRule("prerouting", device, "", State.ANY, "", "", 0))
@@ -75,7 +77,7 @@ record AllowRule(
 
   /** Needs no port for the routing mesh's device, as Skep's own rules let nothing else through. */
   private static List<AllowRule> statelessPortRules(FirewallProbe probe) {
-    End to = probe.target();
+    Endpoint to = probe.dnatTarget();
     return List.of(
         to.device().equals(MeshAddresses.DEVICE)
             ? forward("", to.device(), State.ANY)

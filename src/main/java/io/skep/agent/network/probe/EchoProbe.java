@@ -32,7 +32,7 @@ final class EchoProbe {
   private static final int RESEND_INTERVAL_MILLIS = 250;
 
   /** Which packets were echoed. */
-  enum Outcome {
+  enum EchoedPackets {
     NOTHING,
     SMALL,
     ALL
@@ -103,8 +103,8 @@ final class EchoProbe {
   }
 
   /** Sends a probe and closes the socket. The MTU sets the size of the large UDP datagram. */
-  static Outcome send(NetworkChannel channel, InetSocketAddress to, int mtu) {
-    Outcome reached = Outcome.NOTHING;
+  static EchoedPackets send(NetworkChannel channel, InetSocketAddress to, int mtu) {
+    EchoedPackets reached = EchoedPackets.NOTHING;
     try (channel) {
       if (channel instanceof SocketChannel stream) {
         // Closes on a timer, as a full send buffer would block the write for minutes.
@@ -112,15 +112,15 @@ final class EchoProbe {
             .execute(() -> ProbeTransfers.close(stream));
         stream.connect(to);
         exchange(stream.socket(), 1);
-        reached = Outcome.SMALL;
+        reached = EchoedPackets.SMALL;
         exchange(stream.socket(), TRANSFER_BYTES);
       } else if (channel instanceof DatagramChannel datagrams) {
         exchange(datagrams.socket(), to, 1);
-        reached = Outcome.SMALL;
+        reached = EchoedPackets.SMALL;
         exchange(
             datagrams.socket(), to, Math.min(mtu - IP_UDP_HEADER_BYTES, MAX_UDP_PAYLOAD_BYTES));
       }
-      return Outcome.ALL;
+      return EchoedPackets.ALL;
     } catch (IOException lost) {
       return reached;
     }

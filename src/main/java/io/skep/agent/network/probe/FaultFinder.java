@@ -37,16 +37,17 @@ public final class FaultFinder implements AutoCloseable {
   private final LocalContainers containers;
   private final TunnelKeys keys;
   private final RouteInspector routes = new RouteInspector();
-  private volatile HostDiagnosis host;
+  private volatile HostDiagnosis hostDiagnosis;
   private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
   private volatile LostPackets packetLoss = LostPackets.NONE;
 
   /** The open checks, by {@link Check#isSizeCheck}: at most one of each kind. Guarded by this. */
-  private final Map<Boolean, Check> running = new HashMap<>();
+  private final Map<Boolean, Check> openChecks = new HashMap<>();
 
   private long lastCheckNumber;
 
-  private record Check(long number, OpenPaths request, PathProbes hosts, TaskProbes tasks) {
+  private record Check(
+      long number, OpenPaths request, PathProbes hostProbes, TaskProbes taskProbes) {
 
     /** Whether this is the leader's periodic check of which packet sizes pass between hosts. */
     boolean isSizeCheck() {
@@ -58,7 +59,8 @@ public final class FaultFinder implements AutoCloseable {
     this.self = self;
     this.keys = keys;
     this.containers = containers;
-    this.host = new HostDiagnosis(self, containers, () -> "", () -> NetworkState.NONE, List::of);
+    this.hostDiagnosis =
+        new HostDiagnosis(self, containers, () -> "", () -> NetworkState.NONE, List::of);
   }
 
   /**
@@ -70,13 +72,13 @@ public final class FaultFinder implements AutoCloseable {
   public void setStatusSources(
       Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
     this.state = state;
-    host = new HostDiagnosis(self, containers, problem, state, heldPorts);
+    hostDiagnosis = new HostDiagnosis(self, containers, problem, state, heldPorts);
   }
 
   /** Removes the probe rules and devices of a daemon that was killed during a check. */
   public synchronized void cleanUp() {
     try {
-      if (running.isEmpty() && RuleChanges.tables().contains(TunnelProbes.TABLE_NAME)) {
+      if (openChecks.isEmpty() && RuleChanges.tables().contains(TunnelProbes.TABLE_NAME)) {
         MeshProbeClient.remove();
         TunnelProbes.removeTable();
       }
@@ -96,7 +98,7 @@ public final class FaultFinder implements AutoCloseable {
         case AgentQuestion.ClosePaths request -> finish(findCheck(request.check()));
         case AgentQuestion.ReadRoutes request -> routes.read(request, containers.cached());
         case AgentQuestion.ReadPort request -> routes.read(request);
-        case AgentQuestion.ReadHost request -> host.report(request);
+        case AgentQuestion.ReadHost request -> hostDiagnosis.report(request);
         default -> new AgentAnswer.Unable("the question is not about networks");
       };
     } catch (IOException | RuntimeException e) {
@@ -111,8 +113,8 @@ public final class FaultFinder implements AutoCloseable {
 
   private AgentAnswer probe(Check check, AgentQuestion.TryPaths request)
       throws IOException, InterruptedException {
-    var taskResults = check.tasks().probe(request.tasks());
-    Map<String, AgentAnswer.Path> paths = check.hosts().probe(request.to());
+    var taskResults = check.taskProbes().probe(request.tasks());
+    Map<String, AgentAnswer.Path> paths = check.hostProbes().probe(request.to());
     if (check.isSizeCheck()) {
       packetLoss =
           packetLoss.next(
@@ -123,24 +125,27 @@ public final class FaultFinder implements AutoCloseable {
   }
 
   private AgentAnswer finish(Check check) throws InterruptedException {
-    Encryption encryption = new Encryption(keys.unavailableReason(), check.hosts().tunnelSenders());
+    Encryption encryption =
+        new Encryption(keys.unavailableReason(), check.hostProbes().heardOnWireGuard());
     AgentAnswer answer =
         new AgentAnswer.PathsClosed(
-            check.hosts().senders(), encryption, check.tasks().stoppedContainers(state.get()));
+            check.hostProbes().heardNodes(),
+            encryption,
+            check.taskProbes().stoppedContainers(state.get()));
     close(check);
     return answer;
   }
 
-  private synchronized Check findCheck(long request) {
-    return running.values().stream()
-        .filter(check -> check.number() == request)
+  private synchronized Check findCheck(long number) {
+    return openChecks.values().stream()
+        .filter(check -> check.number() == number)
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("another check has ended this one"));
   }
 
   private synchronized AgentAnswer open(AgentQuestion.OpenPaths request)
       throws IOException, InterruptedException {
-    Optional.ofNullable(running.get(request.scope() == Scope.SIZES)).ifPresent(this::close);
+    Optional.ofNullable(openChecks.get(request.scope() == Scope.SIZES)).ifPresent(this::close);
     Peer selfPeer =
         request.nodes().stream()
             .filter(peer -> peer.id().equals(self.value()))
@@ -154,24 +159,24 @@ public final class FaultFinder implements AutoCloseable {
     PathProbes hosts = PathProbes.open(selfPeer, others, local, request);
     Check check =
         new Check(++lastCheckNumber, request, hosts, new TaskProbes(selfPeer, state.get()));
-    running.put(check.isSizeCheck(), check);
+    openChecks.put(check.isSizeCheck(), check);
     CompletableFuture.delayedExecutor(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .execute(() -> close(check));
     List<TaskEnd> endpoints =
-        request.scope() == Scope.TASKS ? check.tasks().open(containers.cached()) : List.of();
+        request.scope() == Scope.TASKS ? check.taskProbes().open(containers.cached()) : List.of();
     return new AgentAnswer.PathsOpen(
         check.number(), device == null ? "" : device.getName(), endpoints);
   }
 
   private synchronized void close(Check check) {
-    if (running.remove(check.isSizeCheck(), check)) {
-      check.tasks().close();
-      check.hosts().close();
+    if (openChecks.remove(check.isSizeCheck(), check)) {
+      check.taskProbes().close();
+      check.hostProbes().close();
     }
   }
 
   @Override
   public synchronized void close() {
-    List.copyOf(running.values()).forEach(this::close);
+    List.copyOf(openChecks.values()).forEach(this::close);
   }
 }

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * One independent set of firewall rules on the host, other than Skep's. A packet that one such set
  * drops cannot be accepted by another.
  *
- * @param source an nftables table, such as {@code inet filter}, or an iptables program, such as
- *     {@code ip6tables-legacy}
+ * @param tableOrProgram an nftables table, such as {@code inet filter}, or an iptables program,
+ *     such as {@code ip6tables-legacy}
  * @param rules in the format that {@link #loadCommand} reads
  */
-record Firewall(Kind kind, String source, String rules) {
+record Firewall(Kind kind, String tableOrProgram, String rules) {
   /** Prints all firewalls for {@link #parse}, each after a line {@code @ NAME}. */
   static final String DUMP_SCRIPT =
       """
@@ -120,14 +120,14 @@ record Firewall(Kind kind, String source, String rules) {
     return new Firewall(kind, program, rules.toString());
   }
 
-  boolean isTable() {
-    return source.contains(" ");
+  boolean isNftTable() {
+    return tableOrProgram.contains(" ");
   }
 
   String displayName() {
     return switch (kind) {
-      case NFTABLES -> "the nftables table " + source;
-      case IPTABLES -> source;
+      case NFTABLES -> "the nftables table " + tableOrProgram;
+      case IPTABLES -> tableOrProgram;
       case UFW -> "ufw";
       case FIREWALLD -> "firewalld";
     };
@@ -154,7 +154,7 @@ record Firewall(Kind kind, String source, String rules) {
             .map(chain -> chain.group(1))
             .toList();
     // Skips the chain that iptables owns, as iptables rejects it once nft has written to it.
-    boolean shared = all.size() > 1 && source.matches("ip6? filter");
+    boolean shared = all.size() > 1 && tableOrProgram.matches("ip6? filter");
     return all.stream()
         .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))
         .toList();
@@ -176,13 +176,13 @@ record Firewall(Kind kind, String source, String rules) {
 
   /** The command that loads {@link #rules} or {@link #unloadScript} from standard input. */
   String loadCommand() {
-    return isTable() ? "nft -f -" : source + "-restore";
+    return isNftTable() ? "nft -f -" : tableOrProgram + "-restore";
   }
 
   /** Returns the input for {@link #loadCommand} that removes the rules again. */
   String unloadScript() {
-    return isTable()
-        ? "table %s\ndelete table %s\n".formatted(source, source)
+    return isNftTable()
+        ? "table %s\ndelete table %s\n".formatted(tableOrProgram, tableOrProgram)
         : rules
             .lines()
             .filter(line -> line.matches("[*:].*|COMMIT"))

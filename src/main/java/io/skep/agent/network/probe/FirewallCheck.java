@@ -49,7 +49,7 @@ final class FirewallCheck {
       }
       Set<FirewallProbe> passed = host.passing(probes, PROBE_TIMEOUT);
       List<FirewallProbe> blocked = FirewallProbePlan.blocked(probes, passed);
-      List<String> restricted = // Published ports that are closed to some clients on purpose.
+      List<String> restrictedPorts = // Published ports that are closed to some clients on purpose.
           probes.stream()
               .filter(probe -> !passed.contains(probe) && !blocked.contains(probe))
               .filter(probe -> FirewallProbePlan.isInternetClient(probe.from()))
@@ -61,7 +61,8 @@ final class FirewallCheck {
       Set<FirewallProbe> fixable = new HashSet<>();
       if (!blocked.isEmpty()) {
         for (Map.Entry<Firewall, List<FirewallProbe>> each : blockedByFirewall.entrySet()) {
-          host.change(FirewallCommands.lowLevel(each.getKey(), each.getValue()));
+          host.changeFirewalls(
+              FirewallCommands.allowCommandsForCopy(each.getKey(), each.getValue()));
         }
         fixable.addAll(host.passing(blocked, PROBE_TIMEOUT));
       }
@@ -76,7 +77,7 @@ final class FirewallCheck {
         unmasqueraded.removeAll(host.passing(masqueraded, PROBE_TIMEOUT));
       }
       return new FirewallResults(
-          loaded, blocked, blockedByFirewall, fixable, unmasqueraded, unchecked, restricted);
+          loaded, blocked, blockedByFirewall, fixable, unmasqueraded, unchecked, restrictedPorts);
     }
   }
 

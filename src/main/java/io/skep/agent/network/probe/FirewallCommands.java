@@ -21,9 +21,9 @@ final class FirewallCommands {
     this.host = host;
   }
 
-  List<String> suggested(Firewall firewall, Collection<FirewallProbe> probes) {
+  List<String> suggestedCommands(Firewall firewall, Collection<FirewallProbe> probes) {
     return switch (firewall.kind()) {
-      case NFTABLES, IPTABLES -> lowLevel(firewall, probes);
+      case NFTABLES, IPTABLES -> allowCommandsForCopy(firewall, probes);
       case UFW -> rules(firewall, probes).map(AllowRule::forUfw).toList();
       case FIREWALLD ->
           probes.stream().flatMap(probe -> forFirewalld(firewall, probe)).distinct().toList();
@@ -31,14 +31,16 @@ final class FirewallCommands {
   }
 
   /** Returns equivalent commands that need only nft or iptables, for a copy of the firewall. */
-  static List<String> lowLevel(Firewall firewall, Collection<FirewallProbe> probes) {
-    if (!firewall.isTable()) {
+  static List<String> allowCommandsForCopy(Firewall firewall, Collection<FirewallProbe> probes) {
+    if (!firewall.isNftTable()) {
       return rules(firewall, probes)
           .map(
               rule ->
                   "%s -I %s %s"
                       .formatted(
-                          firewall.source(), chain(firewall, rule.hook()), rule.forIptables()))
+                          firewall.tableOrProgram(),
+                          chain(firewall, rule.hook()),
+                          rule.forIptables()))
           .toList();
     }
     String script =
@@ -49,7 +51,8 @@ final class FirewallCommands {
                         .map(
                             chain ->
                                 "insert rule %s %s %s"
-                                    .formatted(firewall.source(), chain, rule.forNftables())))
+                                    .formatted(
+                                        firewall.tableOrProgram(), chain, rule.forNftables())))
             .collect(Collectors.joining("; "));
     return script.isEmpty() ? List.of() : List.of("nft " + shellQuoted(script));
   }
@@ -66,7 +69,7 @@ final class FirewallCommands {
 
   private static String chain(Firewall firewall, String hook) {
     if (firewall.kind() == Kind.UFW) {
-      return (firewall.source().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
+      return (firewall.tableOrProgram().startsWith("ip6") ? "ufw6-user-" : "ufw-user-") + hook;
     }
     // Prefers DOCKER-USER, as the engine keeps moving its own chains to the top of FORWARD.
     return hook.equals("forward") && firewall.rules().contains("-A FORWARD -j DOCKER-USER\n")
@@ -90,7 +93,7 @@ final class FirewallCommands {
                           probe.to().port()));
       // No zone blocks routing mesh or outgoing tunnel traffic, only a policy or setting of the
       // operator's, so no command is known.
-      case MESH, MESH_ARRIVING, INTO_TUNNEL -> Stream.empty();
+      case MESH_FROM_CLIENT, MESH_FROM_NODE, INTO_TUNNEL -> Stream.empty();
     };
   }
 
@@ -143,7 +146,7 @@ final class FirewallCommands {
     }
     Ipv4Block subnet =
         host.named(bridge)
-            .flatMap(device -> device.cidr(false))
+            .flatMap(device -> device.firstCidr(false))
             .flatMap(Ipv4Block::parse)
             .orElseThrow();
     return List.of(

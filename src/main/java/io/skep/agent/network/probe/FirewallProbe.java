@@ -9,9 +9,10 @@ import java.net.InetSocketAddress;
  * @param protocol {@code tcp} or {@code udp}
  * @param from the client; its port is chosen for each attempt
  * @param to the destination that the client sends to
- * @param target the destination after DNAT; differs from {@code to} for published ports
+ * @param dnatTarget the destination after DNAT; differs from {@code to} for published ports
  */
-record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End target) {
+record FirewallProbe(
+    TrafficKind kind, String protocol, Endpoint from, Endpoint to, Endpoint dnatTarget) {
   enum TrafficKind {
     /** From a new container to the name server of its overlay network. */
     OVERLAY,
@@ -20,9 +21,9 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
     /** From a container to an external host that can reply only to this host's address. */
     MASQUERADED,
     /** The routing mesh: from a client to a published port, and on to a task or another node. */
-    MESH,
+    MESH_FROM_CLIENT,
     /** From another node, which has accepted a client's connection, to a task. */
-    MESH_ARRIVING,
+    MESH_FROM_NODE,
     /** The VXLAN packets of encrypted networks, as they leave the WireGuard tunnel. */
     FROM_TUNNEL,
     /** The same packets as they enter the tunnel. */
@@ -32,7 +33,7 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
   }
 
   /** One end of the connection, behind a device of the host; the host itself if that is empty. */
-  record End(String device, String address, int port) {
+  record Endpoint(String device, String address, int port) {
     boolean isHost() {
       return device.isEmpty();
     }
@@ -46,7 +47,7 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
     }
   }
 
-  static FirewallProbe direct(TrafficKind kind, String protocol, End from, End to) {
+  static FirewallProbe withoutDnat(TrafficKind kind, String protocol, Endpoint from, Endpoint to) {
     return new FirewallProbe(kind, protocol, from, to, to);
   }
 
@@ -58,7 +59,7 @@ record FirewallProbe(TrafficKind kind, String protocol, End from, End to, End ta
   }
 
   boolean isMeshTraffic() {
-    return kind == TrafficKind.MESH || kind == TrafficKind.MESH_ARRIVING;
+    return kind == TrafficKind.MESH_FROM_CLIENT || kind == TrafficKind.MESH_FROM_NODE;
   }
 
   String portAndProtocol() {

@@ -3,7 +3,7 @@ package io.skep.agent.network.probe;
 import io.skep.agent.engine.OverlayNames;
 import io.skep.agent.network.datapath.MeshAddresses;
 import io.skep.agent.network.datapath.Tunnel;
-import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.Endpoint;
 import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
 import io.skep.agent.network.probe.HostDevices.Device;
 import io.skep.agent.network.state.NetworkState;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the test connections for a check of the host's firewalls: the kinds of traffic that the
- * node currently carries, with its own devices, addresses and ports. Each {@link End} of a
+ * node currently carries, with its own devices, addresses and ports. Each {@link Endpoint} of a
  * connection is behind a device, or on the host itself if its device is "".
  */
 final class FirewallProbePlan {
@@ -102,7 +102,7 @@ final class FirewallProbePlan {
     List<FirewallProbe> lost = sent.stream().filter(each -> !passed.contains(each)).toList();
     List<FirewallProbe> refused =
         lost.stream()
-            .filter(each -> each.kind() == TrafficKind.MESH)
+            .filter(each -> each.kind() == TrafficKind.MESH_FROM_CLIENT)
             .filter(each -> passed.stream().anyMatch(other -> differOnlyInClient(each, other)))
             .toList();
     List<FirewallProbe> restricted =
@@ -116,14 +116,14 @@ final class FirewallProbePlan {
         .toList();
   }
 
-  static boolean isInternetClient(End client) {
+  static boolean isInternetClient(Endpoint client) {
     return INTERNET_CLIENTS.contains(client.address());
   }
 
   private static boolean differOnlyInClient(FirewallProbe one, FirewallProbe other) {
     return other.kind() == one.kind()
         && haveSamePort(one, other)
-        && other.target().equals(one.target());
+        && other.dnatTarget().equals(one.dnatTarget());
   }
 
   private static boolean haveSamePort(FirewallProbe one, FirewallProbe other) {
@@ -131,14 +131,15 @@ final class FirewallProbePlan {
   }
 
   private void addUnderlayProbe(Sender sender) {
-    End from =
-        new End(
+    Endpoint from =
+        new Endpoint(
             clusterDevice.name(),
             FirewallSources.canonicalAddress(sender.address()).orElseThrow(),
             0);
     hostAddress(clusterDevice, from.isIpv6())
         .ifPresent(
-            address -> add(TrafficKind.UNDERLAY, "udp", from, new End("", address, sender.port())));
+            address ->
+                add(TrafficKind.UNDERLAY, "udp", from, new Endpoint("", address, sender.port())));
   }
 
   /** The host's address on a device, preferring the node's advertised address. */
@@ -147,7 +148,7 @@ final class FirewallProbePlan {
         !self.address().isEmpty()
             && self.address().contains(":") == ipv6
             && host.withAddress(self.address()).equals(Optional.of(device));
-    return advertised ? Optional.of(self.address()) : device.address(ipv6);
+    return advertised ? Optional.of(self.address()) : device.firstAddress(ipv6);
   }
 
   /** Probes only the newest bridge, which is the one that per-bridge rules would miss. */
@@ -156,17 +157,17 @@ final class FirewallProbePlan {
         .flatMap(
             bridge ->
                 state.networks().values().stream()
-                    .filter(each -> OverlayNames.bridge(each.vxlan()).equals(bridge.name())))
+                    .filter(each -> OverlayNames.bridgeDevice(each.vxlan()).equals(bridge.name())))
         .findFirst()
         .ifPresent(
             network -> {
-              String bridge = OverlayNames.bridge(network.vxlan());
+              String bridge = OverlayNames.bridgeDevice(network.vxlan());
               String gateway = OverlayNames.gateway(network);
               add(
                   TrafficKind.OVERLAY,
                   "udp",
-                  new End(bridge, nearbyAddress(gateway, 3), 0),
-                  new End(bridge, gateway, DNS_PORT));
+                  new Endpoint(bridge, nearbyAddress(gateway, 3), 0),
+                  new Endpoint(bridge, gateway, DNS_PORT));
             });
   }
 
@@ -178,24 +179,34 @@ final class FirewallProbePlan {
   private List<Device> activeBridges() {
     return BRIDGES.stream()
         .flatMap(name -> host.named(name).stream())
-        .filter(bridge -> bridge.connected() && bridge.address(false).isPresent()) // false: IPv4
+        .filter(
+            bridge -> bridge.connected() && bridge.firstAddress(false).isPresent()) // false: IPv4
         .toList();
   }
 
   private void addOutboundProbes(Device bridge) {
-    if (uplink.address(false).isPresent()) {
-      String gateway = bridge.address(false).orElseThrow();
-      End to = new End(uplink.name(), INTERNET_CLIENTS.getFirst(), HTTPS_PORT);
-      add(TrafficKind.OUTBOUND, "tcp", new End(bridge.name(), nearbyAddress(gateway, 3), 0), to);
-      add(TrafficKind.MASQUERADED, "tcp", new End(bridge.name(), nearbyAddress(gateway, 2), 0), to);
+    if (uplink.firstAddress(false).isPresent()) {
+      String gateway = bridge.firstAddress(false).orElseThrow();
+      Endpoint to = new Endpoint(uplink.name(), INTERNET_CLIENTS.getFirst(), HTTPS_PORT);
+      add(
+          TrafficKind.OUTBOUND,
+          "tcp",
+          new Endpoint(bridge.name(), nearbyAddress(gateway, 3), 0),
+          to);
+      add(
+          TrafficKind.MASQUERADED,
+          "tcp",
+          new Endpoint(bridge.name(), nearbyAddress(gateway, 2), 0),
+          to);
     }
   }
 
   private void addTunnelProbes() {
     if (host.named(Tunnel.DEVICE).isPresent()) {
       for (Peer other : otherNode().stream().toList()) {
-        End local = new End("", MeshAddresses.tunnel(self.number()), state.port());
-        End remote = new End(Tunnel.DEVICE, MeshAddresses.tunnel(other.number()), state.port());
+        Endpoint local = new Endpoint("", MeshAddresses.tunnelAddress(self.number()), state.port());
+        Endpoint remote =
+            new Endpoint(Tunnel.DEVICE, MeshAddresses.tunnelAddress(other.number()), state.port());
         add(TrafficKind.FROM_TUNNEL, "udp", remote, local);
         add(TrafficKind.INTO_TUNNEL, "udp", local, remote);
       }
@@ -209,21 +220,21 @@ final class FirewallProbePlan {
   }
 
   /** An internet client, the sources that firewalls name, and a node; only of this IP version. */
-  private List<End> clients(boolean ipv6, List<Firewall> firewalls) {
+  private List<Endpoint> clients(boolean ipv6, List<Firewall> firewalls) {
     List<String> firewallSources =
         FirewallSources.sampleAddresses(firewalls, ipv6, containerGateways());
-    List<End> clients = new ArrayList<>();
+    List<Endpoint> clients = new ArrayList<>();
     if (hostAddress(uplink, ipv6).isPresent()) {
-      clients.add(new End(uplink.name(), INTERNET_CLIENTS.get(ipv6 ? 1 : 0), 0));
+      clients.add(new Endpoint(uplink.name(), INTERNET_CLIENTS.get(ipv6 ? 1 : 0), 0));
       firewallSources.stream()
           .filter(address -> !isNodeAddress(address))
-          .forEach(address -> clients.add(new End(uplink.name(), address, 0)));
+          .forEach(address -> clients.add(new Endpoint(uplink.name(), address, 0)));
     }
     if (hostAddress(clusterDevice, ipv6).isPresent()) {
       otherNode()
           .map(Peer::address)
           .filter(address -> address.contains(":") == ipv6)
-          .ifPresent(address -> clients.add(new End(clusterDevice.name(), address, 0)));
+          .ifPresent(address -> clients.add(new Endpoint(clusterDevice.name(), address, 0)));
     }
     return clients;
   }
@@ -236,44 +247,47 @@ final class FirewallProbePlan {
   private List<String> containerGateways() {
     return host.all().stream()
         .filter(device -> !device.equals(clusterDevice) && !device.equals(uplink))
-        .flatMap(device -> device.address(false).stream())
+        .flatMap(device -> device.firstAddress(false).stream())
         .toList();
   }
 
-  private void addMeshProbes(boolean ipv6, List<End> clients) {
+  private void addMeshProbes(boolean ipv6, List<Endpoint> clients) {
     if (clients.isEmpty() || host.named(MeshAddresses.DEVICE).isEmpty()) {
       return;
     }
     for (PortConfig port : ports()) {
       int published = (int) port.publishedPort();
-      List<End> tasks =
+      List<Endpoint> tasks =
           activeBridges().stream()
               .map(bridge -> task(bridge, ipv6, (int) port.targetPort()))
               .toList();
-      List<End> targets = new ArrayList<>(tasks);
+      List<Endpoint> targets = new ArrayList<>(tasks);
       otherNode()
           .ifPresent(
               peer ->
-                  targets.add(new End(MeshAddresses.DEVICE, meshAddress(peer, ipv6), published)));
-      for (End client : clients) {
-        End to =
-            new End(
+                  targets.add(
+                      new Endpoint(MeshAddresses.DEVICE, meshAddress(peer, ipv6), published)));
+      for (Endpoint client : clients) {
+        Endpoint to =
+            new Endpoint(
                 "",
                 hostAddress(host.named(client.device()).orElseThrow(), ipv6).orElseThrow(),
                 published);
         targets.forEach(
             target ->
                 probes.add(
-                    new FirewallProbe(TrafficKind.MESH, protocol(port), client, to, target)));
+                    new FirewallProbe(
+                        TrafficKind.MESH_FROM_CLIENT, protocol(port), client, to, target)));
       }
       if (otherNode().isPresent()) {
-        End client = new End(MeshAddresses.DEVICE, FORWARDED_CLIENTS.get(ipv6 ? 1 : 0), 0);
-        End to = new End("", meshAddress(self, ipv6), published);
+        Endpoint client =
+            new Endpoint(MeshAddresses.DEVICE, FORWARDED_CLIENTS.get(ipv6 ? 1 : 0), 0);
+        Endpoint to = new Endpoint("", meshAddress(self, ipv6), published);
         tasks.forEach(
             task ->
                 probes.add(
                     new FirewallProbe(
-                        TrafficKind.MESH_ARRIVING, protocol(port), client, to, task)));
+                        TrafficKind.MESH_FROM_NODE, protocol(port), client, to, task)));
       }
     }
   }
@@ -307,17 +321,17 @@ final class FirewallProbePlan {
     return ipv6 ? MeshAddresses.ipv6(node.number()) : MeshAddresses.ipv4(node.number());
   }
 
-  private static End task(Device bridge, boolean ipv6, int port) {
-    String address = nearbyAddress(bridge.address(false).orElseThrow(), 3);
+  private static Endpoint task(Device bridge, boolean ipv6, int port) {
+    String address = nearbyAddress(bridge.firstAddress(false).orElseThrow(), 3);
     String subnet6 =
         bridge.name().equals(OverlayNames.MESH_BRIDGE)
             ? OverlayNames.MESH_SUBNET6
             : OverlayNames.GATEWAY_SUBNET6;
-    return new End(
+    return new Endpoint(
         bridge.name(), ipv6 ? OverlayNames.meshAddress6(subnet6, address) : address, port);
   }
 
-  private void add(TrafficKind kind, String protocol, End from, End to) {
-    probes.add(FirewallProbe.direct(kind, protocol, from, to));
+  private void add(TrafficKind kind, String protocol, Endpoint from, Endpoint to) {
+    probes.add(FirewallProbe.withoutDnat(kind, protocol, from, to));
   }
 }

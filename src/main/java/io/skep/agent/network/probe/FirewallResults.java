@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param fixable the blocked probes that pass with the rules of {@link FirewallCommands}
  * @param unmasqueraded the probes that leave the host with their container's address
  * @param unchecked for each firewall that was not probed, a message that says why
- * @param restricted the published ports that only some clients may use, as in {@code 80/tcp}
+ * @param restrictedPorts the published ports that only some clients may use, as in {@code 80/tcp}
  */
 record FirewallResults(
     List<Firewall> firewalls,
@@ -30,7 +30,7 @@ record FirewallResults(
     Set<FirewallProbe> fixable,
     List<FirewallProbe> unmasqueraded,
     List<String> unchecked,
-    List<String> restricted) {
+    List<String> restrictedPorts) {
   static FirewallResults none(List<String> unchecked) {
     return new FirewallResults(
         List.of(), List.of(), Map.of(), Set.of(), List.of(), unchecked, List.of());
@@ -79,7 +79,7 @@ record FirewallResults(
     return switch (kind) {
       case OVERLAY -> "the first packets and names of containers in overlay networks";
       case OUTBOUND, MASQUERADED -> "what containers send to the outside";
-      case MESH, MESH_ARRIVING -> "connections to published ports";
+      case MESH_FROM_CLIENT, MESH_FROM_NODE -> "connections to published ports";
       case FROM_TUNNEL, INTO_TUNNEL -> "the traffic of encrypted networks on " + Tunnel.DEVICE;
       case UNDERLAY -> "the packets of other nodes";
     };
@@ -121,7 +121,9 @@ record FirewallResults(
   private String command(FirewallCommands commands, List<FirewallProbe> probes) {
     return fixable.containsAll(probes)
         ? blockingFirewalls(probes).stream()
-            .flatMap(firewall -> commands.suggested(firewall, blockedBy(firewall, probes)).stream())
+            .flatMap(
+                firewall ->
+                    commands.suggestedCommands(firewall, blockedBy(firewall, probes)).stream())
             .distinct()
             .collect(Collectors.joining(" && "))
         : "";

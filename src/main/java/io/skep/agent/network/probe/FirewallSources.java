@@ -18,7 +18,7 @@ final class FirewallSources {
       Pattern.compile("(?: -s|saddr(?: !=)?|elements =) (\\{[^}]*}|\\S+)");
   private static final Pattern ADDRESS =
       Pattern.compile("[0-9]+(?:\\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+");
-  private static final Pattern AT_MOST_TWO_ADDRESSES =
+  private static final Pattern ONE_OR_TWO_ADDRESSES =
       Pattern.compile("[^/]*|[^:]*/3[12]|.*/12[78]");
 
   private FirewallSources() {}
@@ -50,7 +50,7 @@ final class FirewallSources {
 
   private static Optional<String> sampleAddress(String block) {
     // In a larger range, skip the network and gateway addresses.
-    int offset = AT_MOST_TWO_ADDRESSES.matcher(block).matches() ? 0 : 2;
+    int offset = ONE_OR_TWO_ADDRESSES.matcher(block).matches() ? 0 : 2;
     return canonicalAddress(HostDevices.withoutPrefix(block))
         .map(InetAddress::ofLiteral)
         .filter(first -> !first.isAnyLocalAddress() && !first.isLoopbackAddress())

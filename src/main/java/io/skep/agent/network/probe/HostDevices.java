@@ -25,12 +25,12 @@ public record HostDevices(List<Device> all, String uplink) {
    * has a carrier; a bridge has one if a container is attached.
    */
   public record Device(String name, boolean connected, List<String> addresses) {
-    Optional<String> cidr(boolean ipv6) {
+    Optional<String> firstCidr(boolean ipv6) {
       return addresses.stream().filter(each -> each.contains(":") == ipv6).findFirst();
     }
 
-    Optional<String> address(boolean ipv6) {
-      return cidr(ipv6).map(HostDevices::withoutPrefix);
+    Optional<String> firstAddress(boolean ipv6) {
+      return firstCidr(ipv6).map(HostDevices::withoutPrefix);
     }
   }
 
@@ -85,7 +85,7 @@ public record HostDevices(List<Device> all, String uplink) {
   }
 
   List<Device> overlayBridges() {
-    return all.stream().filter(each -> OverlayNames.isOverlay(each.name())).toList();
+    return all.stream().filter(each -> OverlayNames.isOverlayBridge(each.name())).toList();
   }
 
   static String withoutPrefix(String cidr) {

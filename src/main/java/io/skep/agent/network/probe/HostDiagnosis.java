@@ -34,41 +34,41 @@ final class HostDiagnosis {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final NodeId self;
   private final LocalContainers containers;
-  private final Supplier<String> problem;
+  private final Supplier<String> reconcileError;
   private final Supplier<NetworkState> state;
-  private final Supplier<List<String>> heldPorts;
+  private final Supplier<List<String>> occupiedPorts;
 
-  private record CheckInput(
+  private record FirewallInput(
       HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
 
   /** See {@link FaultFinder#setStatusSources} for the suppliers. */
   HostDiagnosis(
       NodeId self,
       LocalContainers containers,
-      Supplier<String> problem,
+      Supplier<String> reconcileError,
       Supplier<NetworkState> state,
-      Supplier<List<String>> heldPorts) {
+      Supplier<List<String>> occupiedPorts) {
     this.self = self;
     this.containers = containers;
-    this.problem = problem;
+    this.reconcileError = reconcileError;
     this.state = state;
-    this.heldPorts = heldPorts;
+    this.occupiedPorts = occupiedPorts;
   }
 
   /** Inspects the host. Rechecks after a delay if it finds problems, as they may be transient. */
   HostReport report(ReadHost request) throws IOException, InterruptedException {
     lock.lockInterruptibly();
     try {
-      CheckInput input = readInput(request);
+      FirewallInput input = readInput(request);
       FirewallResults results = probe(input);
-      String failure = problem.get();
+      String failure = reconcileError.get();
       if (!failure.isEmpty()
           || !results.blocked().isEmpty()
           || !results.unmasqueraded().isEmpty()
           || !results.unchecked().isEmpty()) {
         Thread.sleep(RECHECK_DELAY);
-        failure = problem.get();
-        CheckInput later = readInput(request);
+        failure = reconcileError.get();
+        FirewallInput later = readInput(request);
         if (!later.firewalls().equals(input.firewalls())
             || !later.probes().equals(input.probes())) {
           input = later;
@@ -89,25 +89,25 @@ final class HostDiagnosis {
       blocked.addAll(results.findings(commands));
       return new HostReport(
           failure,
-          heldPorts.get(),
+          occupiedPorts.get(),
           blocked,
           results.closedPorts(commands),
           unchecked,
           oldNetworks(input.devices(), state.get().networks().values(), containers.cached()),
-          results.restricted());
+          results.restrictedPorts());
     } finally {
       lock.unlock();
     }
   }
 
-  private CheckInput readInput(ReadHost request) throws IOException, InterruptedException {
+  private FirewallInput readInput(ReadHost request) throws IOException, InterruptedException {
     NetworkState now = state.get();
     // In a swarm without networks, managers send a node no state, not even its own entry.
     Peer selfPeer =
         now.node(self.value()).orElse(new Peer(self.value(), "", request.address(), 0, false, ""));
     HostDevices devices = HostDevices.read();
     List<Firewall> firewalls = Firewall.parse(Shell.run(Firewall.DUMP_SCRIPT).text());
-    return new CheckInput(
+    return new FirewallInput(
         devices,
         firewalls,
         // The "unheard" are the other nodes whose probes have not arrived here.
@@ -115,11 +115,17 @@ final class HostDiagnosis {
   }
 
   /** Each device has its own forwarding sysctl, which {@code ip_forward} sets only on a change. */
-  private static List<Blocked> forwardingProblems(CheckInput input) {
+  private static List<Blocked> forwardingProblems(FirewallInput input) {
     return input.probes().stream()
-        .filter(probe -> probe.kind() == TrafficKind.MESH || probe.kind() == TrafficKind.OUTBOUND)
+        .filter(
+            probe ->
+                probe.kind() == TrafficKind.MESH_FROM_CLIENT
+                    || probe.kind() == TrafficKind.OUTBOUND)
         .map(
-            probe -> probe.kind() == TrafficKind.MESH ? probe.from().device() : probe.to().device())
+            probe ->
+                probe.kind() == TrafficKind.MESH_FROM_CLIENT
+                    ? probe.from().device()
+                    : probe.to().device())
         .distinct()
         .filter(device -> new Sysctl(Sysctl.ipv4File(device, "forwarding"), "1").differs())
         .map(
@@ -133,7 +139,7 @@ final class HostDiagnosis {
         .toList();
   }
 
-  private static FirewallResults probe(CheckInput input) throws InterruptedException {
+  private static FirewallResults probe(FirewallInput input) throws InterruptedException {
     try {
       return input.probes().isEmpty()
           ? FirewallResults.none(List.of())
@@ -150,8 +156,8 @@ final class HostDiagnosis {
         .filter(
             network ->
                 devices
-                    .named(OverlayNames.bridge(network.vxlan()))
-                    .flatMap(bridge -> bridge.address(false)) // false: IPv4
+                    .named(OverlayNames.bridgeDevice(network.vxlan()))
+                    .flatMap(bridge -> bridge.firstAddress(false)) // false: IPv4
                     .isPresent())
         .sorted(Comparator.comparing(OverlayNetwork::name))
         .map(

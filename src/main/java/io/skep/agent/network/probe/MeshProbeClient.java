@@ -60,7 +60,7 @@ final class MeshProbeClient implements AutoCloseable {
       """
           .replace("CLIENT", MeshAddresses.PROBE_CLIENT)
           .replace("DEVICE", DEVICE)
-          .replace("MESH", MeshAddresses.BLOCK.withoutPrefix());
+          .replace("MESH", MeshAddresses.ADDRESS_RANGE.withoutPrefix());
 
   /**
    * Where the probes to a published port arrive on this node.
@@ -68,7 +68,7 @@ final class MeshProbeClient implements AutoCloseable {
    * @param address a task's address on the bridge through which the routing mesh reaches it
    * @param probePort the port on which the check listens in the task's container
    */
-  record Arrival(
+  record ProbeDestination(
       String protocol, int publishedPort, String address, int targetPort, int probePort) {}
 
   private final ProbeNamespace namespace = new ProbeNamespace();
@@ -86,7 +86,8 @@ final class MeshProbeClient implements AutoCloseable {
   }
 
   /** Connects the client to this host, which has the given number in the routing mesh. */
-  void connect(int nodeNumber, List<Arrival> arrivals) throws IOException, InterruptedException {
+  void connect(int nodeNumber, List<ProbeDestination> arrivals)
+      throws IOException, InterruptedException {
     String errors =
         Shell.run(new TableRef(0, TABLE).loadCommand(table(nodeNumber, arrivals))).errors();
     if (!errors.isEmpty()) {
@@ -104,7 +105,7 @@ final class MeshProbeClient implements AutoCloseable {
       host.change(LinkChanges.setUp(hostEnd));
       inside.change(LinkChanges.setUp(clientEnd));
       host.change(
-          new Neighbour(Neighbour.Table.ADDRESSES, hostEnd, CLIENT_MAC, MeshAddresses.PROBE_CLIENT)
+          new Neighbour(Neighbour.Table.ARP_ND, hostEnd, CLIENT_MAC, MeshAddresses.PROBE_CLIENT)
               .addRequest());
       host.change(
           Route.of(Route.RT_TABLE_MAIN, Address.of(MeshAddresses.PROBE_CLIENT), hostEnd, "")
@@ -112,18 +113,18 @@ final class MeshProbeClient implements AutoCloseable {
       host.change(REPLY_RULE.addRequest());
       inside.change(LinkChanges.addAddress(clientEnd, Address.of(MeshAddresses.PROBE_CLIENT)));
       inside.change(
-          new Neighbour(Neighbour.Table.ADDRESSES, clientEnd, HOST_MAC, router).addRequest());
+          new Neighbour(Neighbour.Table.ARP_ND, clientEnd, HOST_MAC, router).addRequest());
       inside.change(
           Route.of(Route.RT_TABLE_MAIN, Address.any(false), clientEnd, router).addRequest());
     }
   }
 
-  private static String table(int nodeNumber, List<Arrival> arrivals) {
+  private static String table(int nodeNumber, List<ProbeDestination> arrivals) {
     Ruleset.Builder table = new Ruleset.Builder();
     List.of("to_tasks", "to_sockets", "from_sockets").forEach(table::chain);
     String ownAddresses =
         Ipv4Block.text(NODE_ADDRESS_BASE + nodeNumber) + ", " + MeshAddresses.ipv4(nodeNumber);
-    for (Arrival each : arrivals) {
+    for (ProbeDestination each : arrivals) {
       Object[] values = {
         each.protocol(),
         each.address(),

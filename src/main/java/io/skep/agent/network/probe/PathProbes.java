@@ -91,7 +91,8 @@ final class PathProbes implements AutoCloseable {
    * Creates the probe device and starts answering; an empty source address means any. Throws {@link
    * IllegalStateException} with the error of the kernel's tools if that fails.
    */
-  static PathProbes open(Peer self, Collection<Peer> others, String source, OpenPaths request)
+  static PathProbes open(
+      Peer self, Collection<Peer> others, String sourceAddress, OpenPaths request)
       throws IOException, InterruptedException {
     ProbeNamespace.Opened<ProbeSockets> opened =
         ProbeNamespace.open(() -> ProbeSockets.open(others.stream().map(Peer::number).toList()));
@@ -103,7 +104,7 @@ final class PathProbes implements AutoCloseable {
     try {
       // Uses the VXLAN network identifiers just above that of the routing mesh.
       long vni = MeshAddresses.VNI + (onlySizes ? 2 : 1);
-      device.create(new Links.Vxlan(vni, request.port(), source), request.mtu());
+      device.create(new Links.Vxlan(vni, request.port(), sourceAddress), request.mtu());
       if (tunnel != null) {
         tunnel.listen();
       }
@@ -141,14 +142,14 @@ final class PathProbes implements AutoCloseable {
   }
 
   /** The IDs of the nodes whose probes have arrived. */
-  List<String> senders() {
+  List<String> heardNodes() {
     return nodeNumbers.keySet().stream()
         .filter(id -> seenSenders.contains(nodeNumbers.get(id)))
         .toList();
   }
 
   /** The IDs of the nodes whose packets reach the WireGuard port. */
-  List<String> tunnelSenders() throws InterruptedException {
+  List<String> heardOnWireGuard() throws InterruptedException {
     return tunnel == null ? List.of() : tunnel.senders();
   }
 
@@ -158,12 +159,12 @@ final class PathProbes implements AutoCloseable {
     }
     int maxSize = findMaxSize(node);
     InetSocketAddress to = ProbeDevice.direct(node);
-    boolean transfers =
+    boolean tcpWorks =
         maxSize == mtu
             && (tunnel == null
                 || ProbeTransfers.succeeds(
                     Objects.requireNonNull(sockets.clients().get(node)), to));
-    return new AgentAnswer.Path(true, maxSize, transfers);
+    return new AgentAnswer.Path(true, maxSize, tcpWorks);
   }
 
   /** Whether most packets are acknowledged. Otherwise any later probe could fail by chance. */

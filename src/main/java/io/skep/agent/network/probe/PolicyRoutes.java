@@ -7,7 +7,7 @@ import io.skep.agent.netlink.Netlink;
 import io.skep.agent.netlink.Route;
 import io.skep.agent.netlink.RoutingRule;
 import io.skep.agent.network.datapath.HostRouting;
-import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.Endpoint;
 import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -31,10 +31,10 @@ record PolicyRoutes(List<String> problems, boolean certain) {
       Links host = Links.read(kernel);
       Set<String> problems = new LinkedHashSet<>();
       for (FirewallProbe probe : probes) {
-        if (probe.kind() == TrafficKind.MESH
+        if (probe.kind() == TrafficKind.MESH_FROM_CLIENT
             && FirewallProbePlan.isInternetClient(probe.from())
             && !probe.from().isIpv6()
-            && FirewallProbePlan.BRIDGES.contains(probe.target().device())) {
+            && FirewallProbePlan.BRIDGES.contains(probe.dnatTarget().device())) {
           problem(kernel, host, probe).ifPresent(problems::add);
         }
       }
@@ -45,15 +45,15 @@ record PolicyRoutes(List<String> problems, boolean certain) {
 
   private static Optional<String> problem(Netlink kernel, Links host, FirewallProbe probe)
       throws IOException {
-    End client = probe.from();
-    End task = probe.target(); // the destination after DNAT
+    Endpoint client = probe.from();
+    Endpoint task = probe.dnatTarget(); // the destination after DNAT
     Route hostRoute = route(kernel, host, probe.to(), client).orElse(null);
-    if (hostRoute == null || hostRoute.device() != index(host, client)) {
+    if (hostRoute == null || hostRoute.device() != deviceIndex(host, client)) {
       return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.
     }
     boolean arrives =
         route(kernel, host, client, task)
-            .filter(it -> it.device() == index(host, task))
+            .filter(it -> it.device() == deviceIndex(host, task))
             .isPresent();
     // The same table also counts, because a multipath route has several devices.
     boolean returns =
@@ -67,13 +67,13 @@ record PolicyRoutes(List<String> problems, boolean certain) {
                 .formatted(client.device(), task.device()));
   }
 
-  private static Optional<Route> route(Netlink kernel, Links host, End from, End to)
+  private static Optional<Route> route(Netlink kernel, Links host, Endpoint from, Endpoint to)
       throws IOException {
     return Route.lookUp(
-        kernel, Address.of(from.address()), index(host, from), Address.of(to.address()));
+        kernel, Address.of(from.address()), deviceIndex(host, from), Address.of(to.address()));
   }
 
-  private static int index(Links host, End end) {
+  private static int deviceIndex(Links host, Endpoint end) {
     return host.named(end.device()).map(Link::index).orElse(0);
   }
 }

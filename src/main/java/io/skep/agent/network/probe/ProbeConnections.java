@@ -1,6 +1,6 @@
 package io.skep.agent.network.probe;
 
-import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.Endpoint;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
@@ -33,7 +33,7 @@ final class ProbeConnections implements Closeable {
   private static final int MAX_BIND_ATTEMPTS = 100;
   private static final Duration BIND_RETRY_DELAY = Duration.ofMillis(20);
 
-  private final Function<End, ProbeNamespace> namespaces;
+  private final Function<Endpoint, ProbeNamespace> namespaces;
   private final Selector selector = Selector.open();
   private final List<Closeable> opened = new ArrayList<>();
   private final Set<String> servers = new HashSet<>();
@@ -42,9 +42,9 @@ final class ProbeConnections implements Closeable {
   private final List<FirewallProbe> probes = new ArrayList<>();
 
   private final Set<FirewallProbe> passed = new HashSet<>();
-  private int refused;
+  private int refusedCount;
 
-  ProbeConnections(Function<End, ProbeNamespace> namespaces) throws IOException {
+  ProbeConnections(Function<Endpoint, ProbeNamespace> namespaces) throws IOException {
     this.namespaces = namespaces;
   }
 
@@ -52,7 +52,7 @@ final class ProbeConnections implements Closeable {
   void begin(FirewallProbe probe, int sourcePort) throws IOException {
     probes.add(probe);
     serve(probe);
-    End from = probe.from();
+    Endpoint from = probe.from();
     SocketAddress to = probe.to().socketAddress(probe.to().port());
     try {
       if (probe.protocol().equals("tcp")) {
@@ -69,13 +69,13 @@ final class ProbeConnections implements Closeable {
         client.send(ByteBuffer.allocate(Integer.BYTES).putInt(0, probes.size() - 1), to);
       }
     } catch (SocketException byFirewall) {
-      refused++;
+      refusedCount++;
     }
   }
 
   /** Opens the probe's server socket. TCP needs no accept, as the kernel does the handshake. */
   private void serve(FirewallProbe probe) throws IOException {
-    End endpoint = probe.target();
+    Endpoint endpoint = probe.dnatTarget();
     if (!servers.add(probe.protocol() + endpoint)) {
       return;
     }
@@ -103,7 +103,7 @@ final class ProbeConnections implements Closeable {
     }
   }
 
-  private <T extends SelectableChannel> T open(End endpoint, ProbeNamespace.Opener<T> opener)
+  private <T extends SelectableChannel> T open(Endpoint endpoint, ProbeNamespace.Opener<T> opener)
       throws IOException {
     T channel = namespaces.apply(endpoint).openInside(opener);
     opened.add(channel);
@@ -111,18 +111,19 @@ final class ProbeConnections implements Closeable {
     return channel;
   }
 
-  private static ProtocolFamily family(End end) {
+  private static ProtocolFamily family(Endpoint end) {
     return end.isIpv6() ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET;
   }
 
   /** Returns the probes that have passed, once all are done or nothing happens for the timeout. */
   Set<FirewallProbe> await(Duration idleTimeout) throws IOException {
-    while (passed.size() + refused < probes.size() && selector.select(idleTimeout.toMillis()) > 0) {
+    while (passed.size() + refusedCount < probes.size()
+        && selector.select(idleTimeout.toMillis()) > 0) {
       for (SelectionKey key : selector.selectedKeys()) {
         try {
           handleReady(key);
         } catch (SocketException byFirewall) {
-          refused++;
+          refusedCount++;
         }
       }
       selector.selectedKeys().clear();

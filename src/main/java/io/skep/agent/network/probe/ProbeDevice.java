@@ -54,25 +54,25 @@ final class ProbeDevice implements AutoCloseable {
 
   void create(Links.Vxlan vxlan, int mtu) throws IOException {
     try (Netlink host = Netlink.open(0, Netlink.NETLINK_ROUTE);
-        Netlink kernel = namespace.netlink()) {
+        Netlink inside = namespace.netlink()) {
       NewLink device = new NewLink(NAME, MeshAddresses.mac(self.number()), mtu, namespace.pid());
       host.change(LinkChanges.addVxlan(device, vxlan, false));
-      int index = Links.index(kernel, NAME);
-      kernel.change(LinkChanges.setUp(index));
-      kernel.change(LinkChanges.addAddress(index, address(self.number(), "/18")));
-      kernel.change(
+      int index = Links.index(inside, NAME);
+      inside.change(LinkChanges.setUp(index));
+      inside.change(LinkChanges.addAddress(index, address(self.number(), "/18")));
+      inside.change(
           LinkChanges.addAddress(index, address(self.number() + SECOND_ADDRESS_OFFSET, "/32")));
-      kernel.change(
+      inside.change(
           Route.of(Route.RT_TABLE_MAIN, address(SECOND_ADDRESS_OFFSET, "/18"), index, "")
               .withMtu(FRAGMENT_MTU)
               .addRequest());
       for (Peer peer : others) {
         String mac = MeshAddresses.mac(peer.number());
-        kernel.change(
+        inside.change(
             new Neighbour(Neighbour.Table.VXLAN, index, mac, peer.address()).addRequest());
         for (int number : List.of(peer.number(), peer.number() + SECOND_ADDRESS_OFFSET)) {
           String address = MeshAddresses.ipv4(number);
-          kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, address).addRequest());
+          inside.change(new Neighbour(Neighbour.Table.ARP_ND, index, mac, address).addRequest());
         }
       }
     }
@@ -86,8 +86,8 @@ final class ProbeDevice implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (namespace;
-        Netlink kernel = namespace.netlink()) {
-      kernel.remove(LinkChanges.delete(Links.index(kernel, NAME)));
+        Netlink inside = namespace.netlink()) {
+      inside.remove(LinkChanges.delete(Links.index(inside, NAME)));
     }
   }
 }

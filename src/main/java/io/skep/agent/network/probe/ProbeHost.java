@@ -13,7 +13,7 @@ import io.skep.agent.netlink.RoutingRule;
 import io.skep.agent.network.datapath.MeshAddresses;
 import io.skep.agent.network.datapath.Shell;
 import io.skep.agent.network.datapath.Sysctl;
-import io.skep.agent.network.probe.FirewallProbe.End;
+import io.skep.agent.network.probe.FirewallProbe.Endpoint;
 import io.skep.agent.network.probe.FirewallProbe.TrafficKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class ProbeHost implements AutoCloseable {
   private static final String UPLINK_ADDRESS = "192.175.48.79";
 
   /** Imitates the nftables chains of Skep's routing mesh that run before and after a firewall. */
-  private static final String TABLE =
+  private static final String NFT_TABLE =
       """
       table inet skep {
       chain first { type filter hook prerouting priority -310;
@@ -114,9 +114,9 @@ final class ProbeHost implements AutoCloseable {
         connect(
             kernel,
             probe.from(),
-            probe.kind() == TrafficKind.MESH_ARRIVING ? REPLY_TABLE : Route.RT_TABLE_MAIN);
-        connect(kernel, probe.target(), Route.RT_TABLE_MAIN);
-        for (End endpoint : List.of(probe.from(), probe.to())) {
+            probe.kind() == TrafficKind.MESH_FROM_NODE ? REPLY_TABLE : Route.RT_TABLE_MAIN);
+        connect(kernel, probe.dnatTarget(), Route.RT_TABLE_MAIN);
+        for (Endpoint endpoint : List.of(probe.from(), probe.to())) {
           if (endpoint.isHost()) {
             String device = probe.from().isHost() ? probe.to().device() : probe.from().device();
             addAddress(kernel, device, endpoint.address());
@@ -141,7 +141,9 @@ final class ProbeHost implements AutoCloseable {
       }
     }
     String table =
-        TABLE.replace("OVERLAY", overlayBridge()).replace("TRANSLATIONS", String.join("\n", rules));
+        NFT_TABLE
+            .replace("OVERLAY", overlayBridge())
+            .replace("TRANSLATIONS", String.join("\n", rules));
     String errors = Shell.run(commandIn(host, "nft -f -", table)).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
@@ -158,7 +160,7 @@ final class ProbeHost implements AutoCloseable {
 
   /** Returns the DNAT rule that imitates the routing mesh for one probe's source ports. */
   private String dnatRule(FirewallProbe probe) {
-    End target = probe.target();
+    Endpoint target = probe.dnatTarget();
     int first = firstPort(probe);
     return (target.isIpv6()
             ? "%s sport %d-%d dnat ip6 to [%s]:%d"
@@ -172,19 +174,19 @@ final class ProbeHost implements AutoCloseable {
   }
 
   /** Gives one end of a probe its namespace, its address, and routes to and from the host. */
-  private void connect(Netlink kernel, End end, int routingTable) throws IOException {
+  private void connect(Netlink kernel, Endpoint end, int routingTable) throws IOException {
     if (end.isHost()) {
       return;
     }
-    boolean bridged = OverlayNames.isOverlay(end.device());
-    if (!peers.containsKey(key(end))) {
+    boolean bridged = OverlayNames.isOverlayBridge(end.device());
+    if (!peers.containsKey(peerKey(end))) {
       addVeth(kernel, end, bridged);
     }
     try (Netlink peer = namespaceOf(end).netlink()) {
       peer.change(LinkChanges.setUp(Links.index(peer, PEER_DEVICE)));
       addAddress(peer, PEER_DEVICE, end.address());
       // The two containers of a bridge are each other's next hop.
-      String mac = isFirstInBridge(end) ? PEER_MAC : HOST_MAC;
+      String mac = isOverlayClient(end) ? PEER_MAC : HOST_MAC;
       addRoute(peer, Route.RT_TABLE_MAIN, Address.any(end.isIpv6()), PEER_DEVICE, mac);
     }
     if (!bridged) {
@@ -192,14 +194,14 @@ final class ProbeHost implements AutoCloseable {
     }
   }
 
-  private void addVeth(Netlink kernel, End end, boolean bridged) throws IOException {
+  private void addVeth(Netlink kernel, Endpoint end, boolean bridged) throws IOException {
     ProbeNamespace peer = new ProbeNamespace();
-    peers.put(key(end), peer);
+    peers.put(peerKey(end), peer);
     String hostEnd = bridged ? "veth" + peers.size() : end.device();
     kernel.change(
         LinkChanges.addVeth(
             new NewLink(hostEnd, bridged ? "" : HOST_MAC, 0, 0),
-            new NewLink(PEER_DEVICE, isFirstInBridge(end) ? HOST_MAC : PEER_MAC, 0, peer.pid())));
+            new NewLink(PEER_DEVICE, isOverlayClient(end) ? HOST_MAC : PEER_MAC, 0, peer.pid())));
     int index = Links.index(kernel, hostEnd);
     if (bridged) {
       if (Links.read(kernel).named(end.device()).isEmpty()) {
@@ -212,7 +214,7 @@ final class ProbeHost implements AutoCloseable {
     kernel.change(LinkChanges.setUp(index));
   }
 
-  private boolean isFirstInBridge(End end) {
+  private boolean isOverlayClient(Endpoint end) {
     return probes.stream()
         .anyMatch(probe -> probe.kind() == TrafficKind.OVERLAY && probe.from().equals(end));
   }
@@ -221,7 +223,7 @@ final class ProbeHost implements AutoCloseable {
       throws IOException {
     int index = Links.index(kernel, device);
     String next = to.isIpv6() ? NEXT_HOP6 : NEXT_HOP;
-    kernel.change(new Neighbour(Neighbour.Table.ADDRESSES, index, mac, next).addRequest());
+    kernel.change(new Neighbour(Neighbour.Table.ARP_ND, index, mac, next).addRequest());
     kernel.change(Route.of(table, to, index, next).addRequest());
   }
 
@@ -229,12 +231,12 @@ final class ProbeHost implements AutoCloseable {
     kernel.change(LinkChanges.addAddress(Links.index(kernel, device), Address.of(address)));
   }
 
-  private static String key(End end) {
-    return OverlayNames.isOverlay(end.device()) ? end.address() : end.device();
+  private static String peerKey(Endpoint end) {
+    return OverlayNames.isOverlayBridge(end.device()) ? end.address() : end.device();
   }
 
-  private ProbeNamespace namespaceOf(End end) {
-    return end.isHost() ? host : Objects.requireNonNull(peers.get(key(end)));
+  private ProbeNamespace namespaceOf(Endpoint end) {
+    return end.isHost() ? host : Objects.requireNonNull(peers.get(peerKey(end)));
   }
 
   private static String commandIn(ProbeNamespace namespace, String command, String input) {
@@ -263,7 +265,7 @@ final class ProbeHost implements AutoCloseable {
     Shell.run(commandIn(host, firewall.loadCommand(), firewall.unloadScript()));
   }
 
-  void change(Collection<String> commands) throws InterruptedException {
+  void changeFirewalls(Collection<String> commands) throws InterruptedException {
     Shell.run(commandIn(host, "sh", String.join("\n", commands)));
   }
 

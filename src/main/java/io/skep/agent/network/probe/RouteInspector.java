@@ -7,9 +7,9 @@ import io.skep.agent.netlink.Links;
 import io.skep.agent.netlink.Links.Link;
 import io.skep.agent.netlink.Neighbour;
 import io.skep.agent.netlink.Netlink;
-import io.skep.agent.network.datapath.Mesh;
 import io.skep.agent.network.datapath.MeshAddresses;
 import io.skep.agent.network.datapath.MeshDnatRules;
+import io.skep.agent.network.datapath.RoutingMesh;
 import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
 import io.skep.agent.network.datapath.Shell;
 import io.skep.agent.network.datapath.VirtualIps;
@@ -56,7 +56,7 @@ public final class RouteInspector {
     Map<String, String> remotes = new HashMap<>();
     for (Neighbour each : entries) {
       switch (each.table()) {
-        case ADDRESSES -> macs.put(each.address(), each.mac()); // the ARP and NDP table
+        case ARP_ND -> macs.put(each.address(), each.mac()); // the ARP and NDP table
         case VXLAN -> remotes.put(each.mac(), each.address());
         case BRIDGE -> {}
       }
@@ -91,11 +91,11 @@ public final class RouteInspector {
     String listDispatch =
         "nft get element %s %s '{ %s . %d }'; nft list chain %s %s\n"
             .formatted(
-                Mesh.TABLE,
+                RoutingMesh.TABLE,
                 MeshDnatRules.PUBLISHED,
                 request.protocol(),
                 request.port(),
-                Mesh.TABLE,
+                RoutingMesh.TABLE,
                 MeshDnatRules.PUBLISHED_RANGES);
     Optional<String> chain =
         MeshDnatRules.PROTOCOLS.contains(request.protocol())
@@ -107,7 +107,7 @@ public final class RouteInspector {
                 .findFirst()
             : Optional.empty();
     if (chain.isPresent()) {
-      String rules = Shell.run("nft list chain " + Mesh.TABLE + " " + chain.get()).text();
+      String rules = Shell.run("nft list chain " + RoutingMesh.TABLE + " " + chain.get()).text();
       List<String> ipv4 = addresses(TARGET, rules);
       for (String target : ipv4.isEmpty() ? addresses(TARGET6, rules) : ipv4) {
         MeshAddresses.nodeNumber(target) // the routing mesh numbers the nodes

@@ -4,13 +4,13 @@ import io.skep.agent.engine.NetworkEngine;
 import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.engine.PacketSizes;
 import io.skep.agent.netlink.ContainerSockets;
-import io.skep.agent.network.datapath.Mesh;
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
 import io.skep.agent.network.datapath.MeshAddresses;
 import io.skep.agent.network.datapath.Overlays;
 import io.skep.agent.network.datapath.Requirements;
+import io.skep.agent.network.datapath.RoutingMesh;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.agent.network.datapath.Tunnel;
-import io.skep.agent.network.probe.MeshProbeClient.Arrival;
+import io.skep.agent.network.probe.MeshProbeClient.ProbeDestination;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.model.spec.PortConfig;
 import io.skep.protocol.NetworkUpdate.Peer;
@@ -54,8 +54,8 @@ final class TaskProbes implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Closeable> sockets = new ArrayList<>();
   private final List<TaskEnd> endpoints = new ArrayList<>();
-  private final List<Arrival> arrivals = new ArrayList<>();
-  private final Set<NetworkedContainer> used = new HashSet<>();
+  private final List<ProbeDestination> destinations = new ArrayList<>();
+  private final Set<NetworkedContainer> probed = new HashSet<>();
 
   /** The container that sends the probes in each network, by network ID. */
   private final Map<String, NetworkedContainer> clients = new HashMap<>();
@@ -82,9 +82,9 @@ final class TaskProbes implements AutoCloseable {
     all.forEach(container -> listenInNetworks(container, id -> !clients.containsKey(id)));
     unprivileged.forEach(
         container -> listenInNetworks(container, id -> !container.equals(clients.get(id))));
-    if (!Mesh.publishedPorts(state).isEmpty()) {
+    if (!RoutingMesh.publishedPorts(state).isEmpty()) {
       meshClient = new MeshProbeClient();
-      meshClient.connect(self.number(), arrivals);
+      meshClient.connect(self.number(), destinations);
     }
     return List.copyOf(endpoints);
   }
@@ -121,7 +121,7 @@ final class TaskProbes implements AutoCloseable {
   private void listenBehindMesh(NetworkedContainer container) {
     TaskEndpoint task = state.tasks().get(container.task());
     ServiceEndpoint service = task == null ? null : state.services().get(task.service());
-    String address = container.addresses().get(NetworkEngine.MESH);
+    String address = container.addresses().get(NetworkEngine.MESH_NETWORK_ID);
     if (service == null || address == null) {
       return;
     }
@@ -132,7 +132,7 @@ final class TaskProbes implements AutoCloseable {
               .filter(each -> each.publishedPort() > 0 && each.targetPort() > 0)
               .findFirst()
               .orElse(null);
-      if (port == null || arrivals.size() >= TaskEnd.MAX_PER_NODE / 2) {
+      if (port == null || destinations.size() >= TaskEnd.MAX_PER_NODE / 2) {
         continue;
       }
       int published = (int) port.publishedPort();
@@ -144,8 +144,9 @@ final class TaskProbes implements AutoCloseable {
                 socket -> {
                   endpoints.add(
                       new TaskEnd(self.id(), name(container), "", "", protocol, published));
-                  arrivals.add(
-                      new Arrival(protocol, published, address, (int) port.targetPort(), socket));
+                  destinations.add(
+                      new ProbeDestination(
+                          protocol, published, address, (int) port.targetPort(), socket));
                 });
       }
     }
@@ -160,7 +161,7 @@ final class TaskProbes implements AutoCloseable {
       NetworkChannel socket =
           ContainerSockets.open(container.pid(), () -> EchoProbe.listen(protocol, address));
       sockets.add(socket);
-      used.add(container);
+      probed.add(container);
       threads.execute(() -> EchoProbe.serve(socket, threads));
       return OptionalInt.of(((InetSocketAddress) socket.getLocalAddress()).getPort());
     } catch (IOException e) {
@@ -188,7 +189,8 @@ final class TaskProbes implements AutoCloseable {
         && node != null
         && !Tunnel.underlayAddress(node, encrypted).isEmpty()) {
       InetSocketAddress to = MeshProbeClient.nodeAddress(node.number(), endpoint.port());
-      return attempt(endpoint, "", mesh.pid(), MeshAddresses.PROBE_CLIENT, to, Mesh.mtu(state));
+      return attempt(
+          endpoint, "", mesh.pid(), MeshAddresses.PROBE_CLIENT, to, RoutingMesh.mtu(state));
     }
     if (client == null || network == null) {
       return Optional.empty();
@@ -201,7 +203,7 @@ final class TaskProbes implements AutoCloseable {
 
   private static Optional<TaskEnd.Lost> attempt(
       TaskEnd endpoint, String client, long pid, String from, InetSocketAddress to, int mtu) {
-    EchoProbe.Outcome outcome;
+    EchoProbe.EchoedPackets outcome;
     try {
       outcome =
           EchoProbe.send(
@@ -209,16 +211,16 @@ final class TaskProbes implements AutoCloseable {
               to,
               mtu);
     } catch (IOException e) {
-      outcome = EchoProbe.Outcome.NOTHING;
+      outcome = EchoProbe.EchoedPackets.NOTHING;
     }
-    return outcome == EchoProbe.Outcome.ALL
+    return outcome == EchoProbe.EchoedPackets.ALL
         ? Optional.empty()
-        : Optional.of(new TaskEnd.Lost(endpoint, client, outcome == EchoProbe.Outcome.SMALL));
+        : Optional.of(new TaskEnd.Lost(endpoint, client, outcome == EchoProbe.EchoedPackets.SMALL));
   }
 
   /** Returns the names of the probed containers that have stopped since, or are stopping. */
   List<String> stoppedContainers(NetworkState current) {
-    return used.stream()
+    return probed.stream()
         .filter(container -> !isReady(container, current))
         .map(TaskProbes::name)
         .toList();

@@ -43,7 +43,7 @@ final class TunnelProbes implements AutoCloseable {
   TunnelProbes(Peer self, Collection<Peer> others, int vxlanPort) {
     this.self = self;
     this.others = others;
-    this.port = OverlayNames.tunnelPort(vxlanPort);
+    this.port = OverlayNames.encryptedPort(vxlanPort);
   }
 
   /** Starts counting the probes of other nodes. */

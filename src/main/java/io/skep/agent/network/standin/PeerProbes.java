@@ -30,8 +30,8 @@ public final class PeerProbes implements AutoCloseable {
   private final String selfId;
   private final TaskProber prober;
   private final Predicate<Peer> isDead;
-  private final Set<String> ended = new HashSet<>();
-  private NetworkState indexed = NetworkState.NONE;
+  private final Set<String> endedTasks = new HashSet<>();
+  private NetworkState indexedState = NetworkState.NONE;
 
   /** The IDs of the ready service tasks on other nodes, by node ID. */
   private Map<String, List<String>> remoteTasks = Map.of();
@@ -45,7 +45,7 @@ public final class PeerProbes implements AutoCloseable {
 
   /** Starts from the ended tasks that earlier probes have found. */
   public void seed(DetectedFailures earlier) {
-    ended.addAll(earlier.tasks());
+    endedTasks.addAll(earlier.tasks());
   }
 
   /** Sends the probes that are due, and returns all failures that are known so far. */
@@ -67,7 +67,8 @@ public final class PeerProbes implements AutoCloseable {
     localProcesses.forEach(
         (task, process) ->
             recordFinding(task, process.isRunning() ? Liveness.RUNNING : Liveness.ENDED));
-    ended.removeIf(id -> Stream.ofNullable(state.tasks().get(id)).noneMatch(TaskEndpoint::ready));
+    endedTasks.removeIf(
+        id -> Stream.ofNullable(state.tasks().get(id)).noneMatch(TaskEndpoint::ready));
     Set<String> lostNodes = new HashSet<>();
     for (String id : remoteTasks.keySet()) {
       Reply reply = prober.lastReply(id);
@@ -76,20 +77,20 @@ public final class PeerProbes implements AutoCloseable {
         lostNodes.add(id);
       }
     }
-    return new DetectedFailures(ended, lostNodes);
+    return new DetectedFailures(endedTasks, lostNodes);
   }
 
   private void recordFinding(String task, Liveness finding) {
     if (finding == Liveness.ENDED) {
-      ended.add(task);
+      endedTasks.add(task);
     } else if (finding == Liveness.RUNNING) {
-      ended.remove(task);
+      endedTasks.remove(task);
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal copy only costs a needless re-index.
   private void index(NetworkState state) {
-    if (state == indexed) {
+    if (state == indexedState) {
       return;
     }
     Map<String, List<String>> byNode = new HashMap<>();
@@ -102,7 +103,7 @@ public final class PeerProbes implements AutoCloseable {
       }
     }
     remoteTasks = byNode;
-    indexed = state;
+    indexedState = state;
   }
 
   @Override

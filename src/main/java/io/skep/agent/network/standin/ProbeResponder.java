@@ -98,7 +98,7 @@ public final class ProbeResponder implements AutoCloseable {
         TaskProbe probe = TaskProbe.read(datagram.flip()).orElse(null);
         if (probe != null) {
           Map<String, ContainerProcess> known = processes.get();
-          channel.send(probe.encodeResponse(task -> finding(known.get(task))), from);
+          channel.send(probe.encodeResponse(task -> liveness(known.get(task))), from);
         }
       } catch (IOException e) {
         log().debug("a probe was not answered: {}", e.toString());
@@ -106,7 +106,7 @@ public final class ProbeResponder implements AutoCloseable {
     }
   }
 
-  private static Liveness finding(@Nullable ContainerProcess process) {
+  private static Liveness liveness(@Nullable ContainerProcess process) {
     return process == null
         ? Liveness.UNKNOWN
         : process.isRunning() ? Liveness.RUNNING : Liveness.ENDED;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class StandIn {
   private static final Logger LOG = LoggerFactory.getLogger(StandIn.class);
 
-  public static final Path RECORDS_FILE = Path.of("/run/skep-names.json");
+  public static final Path DNS_RECORDS_FILE = Path.of("/run/skep-names.json");
 
   /** The system property that says that the daemon's release writes a {@link StandInState}. */
   public static final String WATCHES_PROPERTY = "standin.watches";
@@ -122,7 +122,7 @@ public final class StandIn {
       if (savedRecords == null || now - nextRecordsNanos > 0) {
         NameRecords records = current.get();
         if (!records.equals(savedRecords)) {
-          records.write(RECORDS_FILE);
+          records.write(DNS_RECORDS_FILE);
           savedRecords = records;
         }
         long end = System.nanoTime();
@@ -216,10 +216,10 @@ public final class StandIn {
       stopWaiting();
     }
     try {
-      Files.deleteIfExists(RECORDS_FILE);
+      Files.deleteIfExists(DNS_RECORDS_FILE);
       Files.deleteIfExists(PID_FILE);
     } catch (IOException e) {
-      LOG.debug("cannot delete {}", RECORDS_FILE, e);
+      LOG.debug("cannot delete {}", DNS_RECORDS_FILE, e);
     }
   }
 

@@ -4,10 +4,10 @@ import io.skep.agent.engine.NetworkedContainer;
 import io.skep.agent.host.ContainerProcesses;
 import io.skep.agent.network.datapath.ConnectionTargets;
 import io.skep.agent.network.datapath.DesiredNetworks;
-import io.skep.agent.network.datapath.Mesh;
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
 import io.skep.agent.network.datapath.NodeLayout;
 import io.skep.agent.network.datapath.Overlays;
+import io.skep.agent.network.datapath.RoutingMesh;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.agent.network.datapath.RulesSnapshot.TableRef;
 import io.skep.agent.network.datapath.Ruleset;
 import io.skep.agent.network.datapath.Shell;
@@ -73,7 +73,7 @@ final class StandInRules {
   }
 
   private Map<TableRef, Ruleset> tables(Endpoints endpoints, Peer self, NodeLayout layout) {
-    Set<PublishedPort> ports = Mesh.publishedPorts(endpoints.state());
+    Set<PublishedPort> ports = RoutingMesh.publishedPorts(endpoints.state());
     return DesiredNetworks.of(
             endpoints,
             self,

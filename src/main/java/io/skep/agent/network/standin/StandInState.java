@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.skep.agent.engine.NetworkedContainer;
-import io.skep.agent.network.datapath.Mesh.PublishedPort;
+import io.skep.agent.network.datapath.RoutingMesh.PublishedPort;
 import io.skep.agent.network.state.NetworkState;
 import io.skep.external.files.AtomicFile;
 import io.skep.protocol.NetworkUpdate;
@@ -61,7 +61,7 @@ public record StandInState(
   }
 
   private static String portKey(PublishedPort port) {
-    return port.number() + "/" + port.protocol() + " " + port.scope().blocks();
+    return port.number() + "/" + port.protocol() + " " + port.scope().cidrs();
   }
 
   boolean canUsePort(PublishedPort port) {

@@ -22,7 +22,7 @@ public final class WatchedTasks {
   /** How long to keep answering after the last container ends, so that all nodes learn of it. */
   private static final Duration LINGER = Duration.ofMinutes(2);
 
-  private final ContainerProcesses host = new ContainerProcesses();
+  private final ContainerProcesses hostProcesses = new ContainerProcesses();
   private Map<String, ContainerProcess> processes;
   private long lastRefreshNanos;
   private long lastRunningNanos;
@@ -74,7 +74,7 @@ public final class WatchedTasks {
     long now = System.nanoTime();
     if (now - lastRefreshNanos >= PeerProbes.INTERVAL.toNanos()) {
       lastRefreshNanos = now;
-      processes = host.refresh(processes);
+      processes = hostProcesses.refresh(processes);
       if (processes.values().stream().anyMatch(ContainerProcess::isRunning)) {
         lastRunningNanos = now;
       }

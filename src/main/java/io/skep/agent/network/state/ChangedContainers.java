@@ -45,8 +45,8 @@ final class ChangedContainers {
       if (actual == null) {
         continue;
       }
-      boolean reported = expected.aliases().contains(TaskEndpoint.shortId(actual.id()));
-      if (!reported
+      boolean idIsKnown = expected.aliases().contains(TaskEndpoint.shortId(actual.id()));
+      if (!idIsKnown
           || expected.ready() != actual.running()
           || !expected.name().equals(actual.name())) {
         Change change = new Change(expected, actual);
@@ -54,7 +54,7 @@ final class ChangedContainers {
         // DNS name in the meantime.
         long time =
             reportAtNanos.getOrDefault(
-                change, reported || actual.running() ? nowNanos : nextReport);
+                change, idIsKnown || actual.running() ? nowNanos : nextReport);
         if (nowNanos - time >= 0) {
           changed.put(expected, actual);
           delayed.remove(change);

@@ -116,7 +116,7 @@ public final class LocalContainers {
       }
       ContainerReporter reporter = managers;
       if (reporter != null) {
-        report(removed.known(state), relist, reporter);
+        report(removed.expectedIn(state), relist, reporter);
       }
       return Optional.empty();
     } catch (EngineException e) {
@@ -124,23 +124,26 @@ public final class LocalContainers {
     }
   }
 
-  private void report(List<TaskEndpoint> plain, boolean relist, ContainerReporter reporter) {
-    if (plain.isEmpty()) {
+  private void report(List<TaskEndpoint> standalone, boolean relist, ContainerReporter reporter) {
+    if (standalone.isEmpty()) {
       listed = Map.of();
       return;
     }
     if (relist || listed.isEmpty() || ++refreshCount % REMOVAL_CHECK_PERIOD == 0) {
       listed = engine.containers();
-      for (TaskEndpoint gone : removed.findRemoved(plain, listed.keySet(), System.nanoTime())) {
-        gone.addresses().keySet().forEach(network -> reporter.removed(gone.container(), network));
+      for (TaskEndpoint gone :
+          removed.findRemoved(standalone, listed.keySet(), System.nanoTime())) {
+        gone.addresses()
+            .keySet()
+            .forEach(network -> reporter.reportRemoved(gone.container(), network));
       }
     }
     changes
-        .findChanged(plain, listed, System.nanoTime())
+        .findChanged(standalone, listed, System.nanoTime())
         .forEach(
             (expected, actual) -> {
               for (String network : expected.addresses().keySet()) {
-                reporter.changed(expected.container(), network, observed(actual));
+                reporter.reportChanged(expected.container(), network, observed(actual));
               }
             });
   }

@@ -26,7 +26,7 @@ final class RemovedContainers {
   }
 
   /** Returns this node's plain containers that have an address according to the managers. */
-  List<TaskEndpoint> known(NetworkState state) {
+  List<TaskEndpoint> expectedIn(NetworkState state) {
     return state.tasks().values().stream()
         .filter(task -> task.service().isEmpty() && task.node().equals(selfId))
         .toList();

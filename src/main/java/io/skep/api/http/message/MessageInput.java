@@ -91,7 +91,7 @@ public final class MessageInput {
     switch (framing) {
       case BodyFraming.Length(long bytes) -> copyLength(bytes, to);
       case BodyFraming.Chunked() -> copyChunks(to, nothing -> {});
-      case BodyFraming.UntilClose() -> copyRest(to);
+      case BodyFraming.UntilClose() -> copyUntilEnd(to);
     }
   }
 
@@ -114,13 +114,13 @@ public final class MessageInput {
     switch (framing) {
       case BodyFraming.Length(long bytes) -> copyLength(bytes, to);
       case BodyFraming.Chunked() -> copyChunks(raw -> {}, to);
-      case BodyFraming.UntilClose() -> copyRest(to);
+      case BodyFraming.UntilClose() -> copyUntilEnd(to);
     }
   }
 
-  public void copyRest(ByteOutput to) throws IOException {
+  public void copyUntilEnd(ByteOutput to) throws IOException {
     while (awaitBytes()) {
-      take(buffer.remaining(), to);
+      copyBuffered(buffer.remaining(), to);
     }
   }
 
@@ -129,7 +129,7 @@ public final class MessageInput {
     while (left > 0) {
       requireBytes();
       int taken = (int) Math.min(left, buffer.remaining());
-      take(taken, to);
+      copyBuffered(taken, to);
       left -= taken;
     }
   }
@@ -142,11 +142,11 @@ public final class MessageInput {
       scanner.advance(buffer, data);
       int taken = buffer.position() - start;
       buffer.position(start);
-      take(taken, raw);
+      copyBuffered(taken, raw);
     }
   }
 
-  private void take(int length, ByteOutput to) throws IOException {
+  private void copyBuffered(int length, ByteOutput to) throws IOException {
     ByteBuffer slice = buffer.slice(buffer.position(), length);
     buffer.position(buffer.position() + length);
     to.write(slice);

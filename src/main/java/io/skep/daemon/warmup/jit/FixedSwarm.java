@@ -55,7 +55,7 @@ public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
   }
 
   @Override
-  public Optional<ActiveSwarm> manager() {
+  public Optional<ActiveSwarm> activeSwarm() {
     return Optional.of(active);
   }
 

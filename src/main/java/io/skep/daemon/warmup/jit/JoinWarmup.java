@@ -25,8 +25,8 @@ public final class JoinWarmup implements AutoCloseable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  private final Engine containers;
-  private final EngineProxy engine;
+  private final Engine taskEngine;
+  private final EngineProxy engineProxy;
   private final ActorSystem<?> system;
   private final BooleanSupplier isOutsideSwarm;
   private final Thread thread =
@@ -35,12 +35,12 @@ public final class JoinWarmup implements AutoCloseable {
   private volatile Optional<Path> tempDir = Optional.empty();
 
   private JoinWarmup(
-      Engine containers,
-      EngineProxy engine,
+      Engine taskEngine,
+      EngineProxy engineProxy,
       ActorSystem<?> system,
       BooleanSupplier isOutsideSwarm) {
-    this.containers = containers;
-    this.engine = engine;
+    this.taskEngine = taskEngine;
+    this.engineProxy = engineProxy;
     this.system = system;
     this.isOutsideSwarm = isOutsideSwarm;
   }
@@ -51,19 +51,19 @@ public final class JoinWarmup implements AutoCloseable {
    * @param isOutsideSwarm false once the daemon enters a swarm, which then needs the CPU
    */
   public static JoinWarmup start(
-      Engine containers,
-      EngineProxy engine,
+      Engine taskEngine,
+      EngineProxy engineProxy,
       ActorSystem<?> system,
       BooleanSupplier isOutsideSwarm) {
-    JoinWarmup warmup = new JoinWarmup(containers, engine, system, isOutsideSwarm);
+    JoinWarmup warmup = new JoinWarmup(taskEngine, engineProxy, system, isOutsideSwarm);
     warmup.thread.start();
     return warmup;
   }
 
   private void run() {
     try {
-      var _ = containers.describe();
-      NodeNetworks.prepare(containers);
+      var _ = taskEngine.describe();
+      NodeNetworks.warmUp(taskEngine);
       if (shouldContinue()) {
         simulateJoin();
       }
@@ -87,7 +87,7 @@ public final class JoinWarmup implements AutoCloseable {
     tempDir = Optional.of(directory);
     try (WarmupManager manager = new WarmupManager(directory, system, defaults.control())) {
       if (shouldContinue()) {
-        new WarmupWorker(system, defaults, engine).join(manager, directory.resolve("worker"));
+        new WarmupWorker(system, defaults, engineProxy).join(manager, directory.resolve("worker"));
       }
     } finally {
       Directories.delete(directory);

@@ -131,7 +131,7 @@ final class LeaderWarmup implements AutoCloseable {
         NodeMonitoring.withGossip(
             Set::of, settings.membership().failureDetector(), new NodeClocks());
     return new TermActors.Dependencies(
-        settings.leader(),
+        settings.leaderSettings(),
         journal,
         new SwarmClock(InstantSource.system(), System::nanoTime),
         ids,

@@ -1,7 +1,7 @@
 package io.skep.daemon.warmup.jit;
 
 import io.skep.access.Access;
-import io.skep.api.control.RecordsRoute;
+import io.skep.api.control.AuditRecordsRoute;
 import io.skep.ca.CertificateAuthority;
 import io.skep.ca.CertificateRequest;
 import io.skep.ca.Credentials;
@@ -61,7 +61,7 @@ final class WarmupManager implements AutoCloseable {
     CertificateRequest ownRequest = CertificateRequest.create(random);
     Credentials credentials =
         Credentials.create(
-            NodeKeys.empty(directory).keyStore(),
+            NodeKeys.createEmpty(directory).keyStore(),
             new NodeCertificate(
                 ownRequest.key(),
                 sign(ownRequest.request(), NodeRole.MANAGER),
@@ -82,16 +82,18 @@ final class WarmupManager implements AutoCloseable {
                 request -> request.json(NodeJoinRequest.class).thenApply(this::acceptJoin))
             .with(
                 "POST",
-                RecordsRoute.PATH,
+                AuditRecordsRoute.PATH,
                 Access.MEMBER,
-                _ -> CompletableFuture.completedStage(ControlJson.ok(new RecordsRoute.Written(1))))
+                _ ->
+                    CompletableFuture.completedStage(
+                        ControlJson.ok(new AuditRecordsRoute.Written(1))))
             .with(
                 "GET",
                 ControlManagerCalls.SESSION_PATH,
                 Access.MEMBER,
                 request ->
                     CompletableFuture.completedStage(
-                        request.session(
+                        request.upgradeToSession(
                             new SessionActor<FrameStream.Event>(
                                 this::openSession, event -> event))));
     this.server =
@@ -126,7 +128,7 @@ final class WarmupManager implements AutoCloseable {
             NAME, NAME, NodeRole.WORKER.toString(), chain, root.certificate(), List.of(address())));
   }
 
-  private CompletionStage<ActorRef<FrameStream.Event>> openSession(FrameStream.Out out) {
+  private CompletionStage<ActorRef<FrameStream.Event>> openSession(FrameStream.Sender out) {
     out.send(new Frame.Managers(1, address(), null, List.of(address())));
     out.send(new Frame.Role(NodeRole.WORKER.toString()));
     return CompletableFuture.completedStage(
@@ -137,7 +139,7 @@ final class WarmupManager implements AutoCloseable {
   }
 
   private static Behavior<FrameStream.Event> handleEvent(
-      FrameStream.Event event, FrameStream.Out out) {
+      FrameStream.Event event, FrameStream.Sender out) {
     switch (event) {
       case FrameStream.Event.Opened(Runnable done) -> done.run();
       case FrameStream.Event.Received(Frame frame, Runnable done) -> {

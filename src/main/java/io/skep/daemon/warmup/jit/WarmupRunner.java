@@ -58,7 +58,7 @@ public final class WarmupRunner implements AutoCloseable {
       for (int readyPolls = 0; readyPolls < 2; ) {
         Thread.sleep(POLL_INTERVAL);
         follower = manager.get();
-        if (follower.filter(self -> self.system().leads()).isPresent()) {
+        if (follower.filter(self -> self.system().isActiveLeader()).isPresent()) {
           return;
         }
         boolean isReady =
@@ -74,7 +74,11 @@ public final class WarmupRunner implements AutoCloseable {
       int writes = settings.warmupWrites();
       int created =
           LeaderWarmup.run(
-              directory, settings, follower.orElseThrow().active().secrets(), engineProxy, writes);
+              directory,
+              settings,
+              follower.orElseThrow().activeSwarm().secretBox(),
+              engineProxy,
+              writes);
       long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
       LOG.info("warmed up as a leader with {} of {} writes in {} ms", created, writes, millis);
     } catch (InterruptedException e) {

@@ -18,7 +18,7 @@ import io.skep.api.system.SystemRoutes;
 import io.skep.audit.record.RequestLog;
 import io.skep.daemon.settings.DaemonOptions;
 import io.skep.daemon.settings.Settings;
-import io.skep.daemon.swarm.RecordsToLeader;
+import io.skep.daemon.swarm.AuditRecordSender;
 import io.skep.daemon.swarm.SwarmHost;
 import io.skep.model.Release;
 import io.skep.node.DataDirectory;
@@ -49,13 +49,13 @@ record WarmupWorker(ActorSystem<?> system, Settings settings, EngineProxy engine
             settings,
             null,
             Optional.empty());
-    try (DataDirectory data = DataDirectory.lock(directory);
-        SwarmHost host = new SwarmHost(options, data, clock, system);
+    try (DataDirectory dataDir = DataDirectory.lock(directory);
+        SwarmHost host = new SwarmHost(options, dataDir, clock, system);
         RequestLog requestLog =
             new RequestLog(
-                data.swarm(),
+                dataDir.swarmDir(),
                 host::nodeId,
-                new RecordsToLeader(host),
+                new AuditRecordSender(host),
                 clock,
                 RequestLog.MAX_SPOOL_BYTES);
         ApiServer _ = serve(options, host, requestLog)) {
@@ -70,7 +70,7 @@ record WarmupWorker(ActorSystem<?> system, Settings settings, EngineProxy engine
       EngineClient client = new EngineClient(socket);
       client.get("/_ping").toCompletableFuture().join();
       Headers json = Headers.NONE.with("Content-Type", "application/json");
-      EngineClient.Answer response =
+      EngineClient.Response response =
           client
               .send("POST", "/swarm/join", json, ByteString.fromString(body))
               .toCompletableFuture()
@@ -96,9 +96,9 @@ record WarmupWorker(ActorSystem<?> system, Settings settings, EngineProxy engine
     Router router = routes.build();
     host.setForwardedApi(new ForwardedApi(router, engine, system));
     host.restore();
-    RequestFilter recording =
+    RequestFilter auditFilter =
         new RecordingFilter(
             RequestFilter.NONE, requestLog, host, engine, new Sessions(InstantSource.system()));
-    return ApiServer.start(system, options.hosts(), router, engine, recording);
+    return ApiServer.start(system, options.hosts(), router, engine, auditFilter);
   }
 }

@@ -40,7 +40,7 @@ final class CsiMessages {
     if (mode.forbidsWrites()) {
       return MULTI_NODE_READER_ONLY;
     }
-    return mode.allows(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
+    return mode.allowsTogether(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
   }
 
   static Message createVolumeRequest(VolumeSpec spec, Map<String, String> secrets) {

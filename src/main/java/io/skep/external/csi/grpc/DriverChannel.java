@@ -50,15 +50,15 @@ final class DriverChannel implements AutoCloseable {
         }
       };
 
-  private final DriverPaths location;
+  private final DriverPaths driverPaths;
   private final long deadlineNanos;
   private final ManagedChannel channel;
 
-  DriverChannel(DriverPaths location, long deadlineNanos) {
-    this.location = location;
+  DriverChannel(DriverPaths driverPaths, long deadlineNanos) {
+    this.driverPaths = driverPaths;
     this.deadlineNanos = deadlineNanos;
     this.channel =
-        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(location.socket()))
+        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(driverPaths.socket()))
             .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
             .eventLoopGroup(EVENT_LOOP)
             .withOption(ChannelOption.SO_KEEPALIVE, null)
@@ -99,7 +99,7 @@ final class DriverChannel implements AutoCloseable {
   }
 
   private String errorMessage(String method, Status status) {
-    String driver = "driver " + location.name();
+    String driver = "driver " + driverPaths.name();
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return driver + " has not finished " + method + " in time";
     }
@@ -108,7 +108,7 @@ final class DriverChannel implements AutoCloseable {
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
-      return driver + " does not answer at " + location.socket() + ": " + cause.getMessage();
+      return driver + " does not answer at " + driverPaths.socket() + ": " + cause.getMessage();
     }
     return "%s refused %s (%s): %s"
         .formatted(

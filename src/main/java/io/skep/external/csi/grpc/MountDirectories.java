@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The paths at which a CSI driver mounts a volume, or its separate read-only mount. */
-record MountDirectories(DriverPaths location, VolumeId volume, boolean separateReadOnly) {
+record MountDirectories(DriverPaths driverPaths, VolumeId volume, boolean separateReadOnly) {
   private static final Logger LOG = LoggerFactory.getLogger(MountDirectories.class);
 
   String staging() {
-    return location.stagingDir().resolve(volume.value()).toString();
+    return driverPaths.stagingDir().resolve(volume.value()).toString();
   }
 
   String target() {
-    return location.publishDir().resolve(targetName()).toString();
+    return driverPaths.publishDir().resolve(targetName()).toString();
   }
 
   private String targetName() {
@@ -30,16 +30,16 @@ record MountDirectories(DriverPaths location, VolumeId volume, boolean separateR
 
   /** Creates the directories that CSI requires; returns the mount that the driver will make. */
   VolumeDriver.Mounted prepare(boolean needsStaging) {
-    if (location.usesHostPaths()) {
-      createDirectory(location.publishDir());
+    if (driverPaths.usesHostPaths()) {
+      createDirectory(driverPaths.publishDir());
       if (needsStaging) {
         createDirectory(Path.of(staging()));
       }
     }
     return new PublishedMount(
-        location.hostPublishDir().resolve(targetName()),
-        location.socket(),
-        driverInstance(location.socket()));
+        driverPaths.hostPublishDir().resolve(targetName()),
+        driverPaths.socket(),
+        driverInstance(driverPaths.socket()));
   }
 
   private static void createDirectory(Path directory) {
@@ -57,7 +57,7 @@ record MountDirectories(DriverPaths location, VolumeId volume, boolean separateR
   /** Removes the staging directory, unless it has entries or is a mount point. */
   void removeStaging() {
     try {
-      if (location.usesHostPaths()) {
+      if (driverPaths.usesHostPaths()) {
         Files.deleteIfExists(Path.of(staging()));
       }
     } catch (IOException e) {

@@ -241,12 +241,13 @@ public record ContainerSpec(
   }
 
   /** Returns a copy with new secret and config IDs. A mapper gets the current ID and the name. */
-  public ContainerSpec withPayloadIds(
+  public ContainerSpec withSecretAndConfigIds(
       BinaryOperator<String> secretMapper, BinaryOperator<String> configMapper) {
-    return withPayloads(each -> each.withId(secretMapper), each -> each.withId(configMapper));
+    return mapSecretsAndConfigs(
+        each -> each.withId(secretMapper), each -> each.withId(configMapper));
   }
 
-  public ContainerSpec withPayloads(
+  public ContainerSpec mapSecretsAndConfigs(
       UnaryOperator<SecretReference> secretMapper, UnaryOperator<ConfigReference> configMapper) {
     return new ContainerSpec(
         image,

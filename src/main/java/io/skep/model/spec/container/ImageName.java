@@ -18,7 +18,7 @@ public final class ImageName {
     }
     String shortName =
         LIBRARY_PREFIX.matcher(DOCKER_HUB_PREFIX.matcher(name).replaceFirst("")).replaceFirst("");
-    return isTagged(shortName) ? shortName : shortName + ":latest";
+    return hasTagOrDigest(shortName) ? shortName : shortName + ":latest";
   }
 
   /** The short form of the name, without tag and digest. */
@@ -30,7 +30,7 @@ public final class ImageName {
     return name.replaceFirst("@.*", "");
   }
 
-  public static boolean isTagged(String name) {
+  public static boolean hasTagOrDigest(String name) {
     return name.contains("@") || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0;
   }
 

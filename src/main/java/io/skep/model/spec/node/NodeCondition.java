@@ -102,7 +102,7 @@ public record NodeCondition(
   }
 
   /** Whether this condition prevents a task from starting, given whether it uses swarm networks. */
-  public boolean blocks(boolean usesNetworks) {
+  public boolean blocksTasks(boolean usesNetworks) {
     return switch (knownType().map(known -> known.blockedTasks).orElse(BlockedTasks.NOTHING)) {
       case ALL_TASKS -> true;
       case TASKS_WITH_NETWORKS -> usesNetworks;

@@ -14,7 +14,7 @@ public final class InsertedDefaults {
 
   /** Returns the sent spec, with the stored value for each part that the client did not change. */
   public static ServiceSpec remove(ServiceSpec sent, ServiceSpec stored) {
-    ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.forDisplay(stored));
+    ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.asInDockerApi(stored));
     return new ServiceSpec(
         sent.name(),
         sent.labels(),

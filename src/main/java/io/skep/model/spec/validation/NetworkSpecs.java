@@ -1,7 +1,7 @@
 package io.skep.model.spec.validation;
 
 import static io.skep.model.spec.StrictAddresses.isAddress;
-import static io.skep.model.spec.StrictAddresses.isBlock;
+import static io.skep.model.spec.StrictAddresses.isCidr;
 
 import io.skep.model.Rejection.Code;
 import io.skep.model.spec.NetworkMtu;
@@ -28,15 +28,15 @@ public final class NetworkSpecs {
   private static final String CONFIG_FROM_CONFLICT =
       "user specified configurations are not supported if the network depends on a configuration"
           + " network";
-  private static final Set<String> DRIVERS =
+  private static final Set<String> BUILT_IN_DRIVERS =
       Set.of("overlay", "bridge", "host", "null", "macvlan", "ipvlan");
-  private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none", "default");
+  private static final Set<String> PREDEFINED_NAMES = Set.of("bridge", "host", "none", "default");
 
   private NetworkSpecs() {}
 
   /** Whether a network driver is built into the Docker engine rather than a plugin. */
   public static boolean isBuiltIn(String driver) {
-    return DRIVERS.contains(driver);
+    return BUILT_IN_DRIVERS.contains(driver);
   }
 
   public static Optional<SpecFault> validate(NetworkSpec spec) {
@@ -44,7 +44,7 @@ public final class NetworkSpecs {
     String driver = spec.driver() == null ? "" : spec.driver();
     return SpecFaults.first(
         () ->
-            PREDEFINED.contains(name)
+            PREDEFINED_NAMES.contains(name)
                 ? Optional.of(
                     new SpecFault(
                         false,
@@ -57,7 +57,7 @@ public final class NetworkSpecs {
                 : Optional.empty(),
         () -> pools(spec).flatMap(NetworkSpecs::checkSubnet).findFirst(),
         () ->
-            DRIVERS.contains(driver)
+            BUILT_IN_DRIVERS.contains(driver)
                 ? Optional.empty()
                 : Optional.of(
                     new SpecFault(false, Code.NOT_FOUND, "plugin \"" + driver + "\" not found")),
@@ -76,10 +76,10 @@ public final class NetworkSpecs {
                 !SpecFaults.isEmpty(spec.ipamDriver()) && !"default".equals(spec.ipamDriver()),
                 "error during lookup of plugin " + spec.ipamDriver()),
         () -> pools(spec).flatMap(NetworkSpecs::checkRangeAndGateway).findFirst(),
-        () -> spec.spansSwarm() ? checkMtu(spec) : Optional.empty(),
+        () -> spec.usesOverlayDriver() ? checkMtu(spec) : Optional.empty(),
         () -> pools(spec).flatMap(NetworkSpecs::checkAuxiliaryAddresses).findFirst(),
         () ->
-            spec.spansSwarm()
+            spec.usesOverlayDriver()
                 ? pools(spec).flatMap(NetworkSpecs::checkUnicast).findFirst()
                 : Optional.empty());
   }
@@ -111,7 +111,7 @@ public final class NetworkSpecs {
 
   private static Stream<SpecFault> checkSubnet(NetworkSpec.IpamPool pool) {
     String subnet = pool.subnet() == null ? "" : pool.subnet();
-    return isBlock(subnet)
+    return isCidr(subnet)
         ? Stream.empty()
         : Stream.of(
             new SpecFault(
@@ -127,9 +127,9 @@ public final class NetworkSpecs {
     String notInSubnet = "ipam configuration: subnet " + subnet + " does not contain ";
     return Stream.of(
             SpecFaults.invalidIf(
-                !range.isEmpty() && !isBlock(range), "ipam configuration: invalid range " + range),
+                !range.isEmpty() && !isCidr(range), "ipam configuration: invalid range " + range),
             SpecFaults.invalidIf(
-                isBlock(range) && !contains(subnet, range.substring(0, range.indexOf('/'))),
+                isCidr(range) && !contains(subnet, range.substring(0, range.indexOf('/'))),
                 notInSubnet + "range " + range),
             SpecFaults.invalidIf(
                 !gateway.isEmpty() && !isAddress(gateway),
@@ -165,11 +165,11 @@ public final class NetworkSpecs {
   }
 
   /** Whether a valid CIDR block contains a valid address, for IPv4 or IPv6. */
-  private static boolean contains(String block, String address) {
-    int slash = block.indexOf('/');
-    byte[] first = InetAddress.ofLiteral(block.substring(0, slash)).getAddress();
+  private static boolean contains(String cidr, String address) {
+    int slash = cidr.indexOf('/');
+    byte[] first = InetAddress.ofLiteral(cidr.substring(0, slash)).getAddress();
     byte[] other = InetAddress.ofLiteral(address).getAddress();
-    int hostBits = first.length * 8 - Integer.parseInt(block.substring(slash + 1));
+    int hostBits = first.length * 8 - Integer.parseInt(cidr.substring(slash + 1));
     return first.length == other.length
         && new BigInteger(1, first)
             .shiftRight(hostBits)

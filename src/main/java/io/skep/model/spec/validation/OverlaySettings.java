@@ -43,7 +43,7 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   }
 
   private static Optional<SpecFault> checkPool(String pool, int subnetSize) {
-    if (!StrictAddresses.isBlock(pool)) {
+    if (!StrictAddresses.isCidr(pool)) {
       return fault("invalid base pool " + pool + ": invalid CIDR address: " + pool);
     }
     return subnetSize < Integer.parseInt(pool.substring(pool.indexOf('/') + 1))

@@ -14,25 +14,25 @@ public final class PayloadSpecs {
   private static final Pattern NAME =
       Pattern.compile("[a-zA-Z0-9]+(?:[a-zA-Z0-9-_.]*[a-zA-Z0-9])?");
 
-  public static final int SECRET_LIMIT = 500 * 1024; // Exclusive.
+  public static final int SECRET_LIMIT_BYTES = 500 * 1024; // Exclusive.
 
-  public static final int CONFIG_LIMIT = 1000 * 1024; // Exclusive.
+  public static final int CONFIG_LIMIT_BYTES = 1000 * 1024; // Exclusive.
 
   private PayloadSpecs() {}
 
-  public static Optional<SpecFault> validateSecret(PayloadSpec spec, int size) {
+  public static Optional<SpecFault> validateSecret(PayloadSpec spec, int dataBytes) {
     return SpecFaults.first(
         () -> checkName(spec.name()),
         () -> Optional.ofNullable(spec.driver()).flatMap(PayloadSpecs::checkDriver),
         () ->
-            spec.hasDriver() && size == 0
+            spec.hasDriver() && dataBytes == 0
                 ? Optional.empty()
-                : checkSize("secret", size, SECRET_LIMIT));
+                : checkSize("secret", dataBytes, SECRET_LIMIT_BYTES));
   }
 
-  public static Optional<SpecFault> validateConfig(PayloadSpec spec, int size) {
+  public static Optional<SpecFault> validateConfig(PayloadSpec spec, int dataBytes) {
     return SpecFaults.first(
-        () -> checkName(spec.name()), () -> checkSize("config", size, CONFIG_LIMIT));
+        () -> checkName(spec.name()), () -> checkSize("config", dataBytes, CONFIG_LIMIT_BYTES));
   }
 
   // LogDriver, a name with options, is also the type of a secret driver.
@@ -51,9 +51,9 @@ public final class PayloadSpecs {
             + " must be [a-zA-Z0-9]");
   }
 
-  private static Optional<SpecFault> checkSize(String kind, int size, int limit) {
+  private static Optional<SpecFault> checkSize(String kind, int dataBytes, int limit) {
     return SpecFaults.invalidIf(
-        size < 1 || size >= limit,
+        dataBytes < 1 || dataBytes >= limit,
         kind + " data must be larger than 0 and less than " + limit + " bytes");
   }
 }

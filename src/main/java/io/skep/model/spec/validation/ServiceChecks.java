@@ -5,6 +5,7 @@ import io.skep.model.constraint.Constraint;
 import io.skep.model.spec.Autoscaling;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.EndpointSpec;
 import io.skep.model.spec.ImageTracking;
 import io.skep.model.spec.Placement;
@@ -14,7 +15,6 @@ import io.skep.model.spec.ResolutionMode;
 import io.skep.model.spec.RestartPolicy;
 import io.skep.model.spec.ServiceMode;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.TaskSpec;
 import io.skep.model.spec.UpdateConfig;
 import io.skep.model.spec.UpdateDeadline;
@@ -47,7 +47,7 @@ final class ServiceChecks {
         () -> UpdateDeadline.validate(spec),
         () -> DataPolicy.validate(spec), // when a task may leave its volumes' node
         () -> DataHosts.validate(spec), // which hosts have existing volume data
-        () -> SocketLabels.validate(spec),
+        () -> DockerSocketLabels.validate(spec),
         () -> checkEndpoint(spec.endpointSpec()),
         () -> PublishLabels.check(spec),
         () -> checkJob(spec),
@@ -99,7 +99,7 @@ final class ServiceChecks {
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       String message = e.getMessage();
-      return Optional.of(SpecFault.unknown(message == null ? "bad constraint" : message));
+      return Optional.of(SpecFault.withoutCode(message == null ? "bad constraint" : message));
     }
   }
 

@@ -52,7 +52,7 @@ public final class ServiceSpecs {
    * unchanged schedule is not checked again, as an earlier release may have accepted it.
    */
   public static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
-    boolean sameSchedule = before != null && Schedule.isSame(before, spec);
+    boolean sameSchedule = before != null && Schedule.hasSameLabels(before, spec);
     return StrictFields.validate(before, spec)
         .or(() -> SkepLabels.validate(before, spec))
         .or(() -> ServiceChecks.check(spec))

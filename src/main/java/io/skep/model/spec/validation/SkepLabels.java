@@ -12,11 +12,11 @@ import io.skep.model.spec.ContainerOption;
 import io.skep.model.spec.DataHosts;
 import io.skep.model.spec.DataPolicy;
 import io.skep.model.spec.DeviceLabel;
+import io.skep.model.spec.DockerSocketLabels;
 import io.skep.model.spec.LastOutputLabel;
 import io.skep.model.spec.RestartLabel;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.model.spec.SocketLabels;
 import io.skep.model.spec.StartAfter;
 import io.skep.model.spec.StoppedLabel;
 import io.skep.model.spec.TaskSpec;
@@ -53,7 +53,7 @@ public final class SkepLabels {
 
   private static final List<String> VALID_ON_CONTAINERS =
       Stream.concat(
-              Stream.of(DataPolicy.LABEL, SocketLabels.SOCKET, SocketLabels.ROLE),
+              Stream.of(DataPolicy.LABEL, DockerSocketLabels.SOCKET, DockerSocketLabels.ROLE),
               ONLY_ON_CONTAINERS.stream())
           .toList();
 

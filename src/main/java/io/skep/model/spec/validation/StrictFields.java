@@ -53,15 +53,15 @@ public final class StrictFields {
         "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
   }
 
-  public static ServiceSpec forDisplay(ServiceSpec stored) {
-    return stored.withContainer(StrictFields::forDisplay);
+  public static ServiceSpec asInDockerApi(ServiceSpec stored) {
+    return stored.withContainer(StrictFields::asInDockerApi);
   }
 
-  public static TaskSpec forDisplay(TaskSpec stored) {
-    return stored.withContainer(StrictFields::forDisplay);
+  public static TaskSpec asInDockerApi(TaskSpec stored) {
+    return stored.withContainer(StrictFields::asInDockerApi);
   }
 
-  private static ContainerSpec forDisplay(ContainerSpec stored) {
+  private static ContainerSpec asInDockerApi(ContainerSpec stored) {
     return withSeccomp(withNameservers(stored, displayedServers(stored)), displayedSeccomp(stored));
   }
 

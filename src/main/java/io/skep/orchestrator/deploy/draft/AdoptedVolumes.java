@@ -38,7 +38,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings fin
     if (startsKeeping(step)) {
       return adoptFromOwnTasks(step, requireNonNull(step.to()).spec());
     }
-    if (step.action() != ServiceStep.Action.CREATE || !project.checks().takesOver()) {
+    if (step.action() != ServiceStep.Action.CREATE || !project.checks().replacesProject()) {
       return step;
     }
     ServiceSpec spec = requireNonNull(step.to()).spec();
@@ -121,7 +121,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings fin
     findings.note(
         step.name(),
         "keeps the anonymous volume at "
-            + NodeFacts.summarize(adopted.stream().map(Adopted::target).distinct().toList()));
+            + NodeFacts.joinFirstFew(adopted.stream().map(Adopted::target).distinct().toList()));
     return spec.withLabel(AnonymousVolumes.LABEL, AnonymousVolumes.labelValue(adopted));
   }
 }

@@ -78,7 +78,7 @@ record ClusterMountChecks(
           .anyMatch(it -> it.group().isPresent() && it.source().equals(mount.source()))) {
         checkGroupHandover(mount, giver, taker);
       } else if (!new VolumeHandover(view, giver, taker).volumes().isEmpty()
-          || ExclusiveResources.passedStorage(giver, taker).contains(mount.source())) {
+          || ExclusiveResources.handedOverStorage(giver, taker).contains(mount.source())) {
         warnings.add(
             "%s takes the volume %s over from %s, whose tasks stop first"
                 .formatted(taker.name(), mount.source(), giver.name()));
@@ -107,7 +107,7 @@ record ClusterMountChecks(
             .collect(Collectors.joining(", "));
     if (reservations.isEmpty()
         || unused.isEmpty()
-        || VolumeChecks.movesFreely(requireNonNull(taker.to()).spec())) {
+        || VolumeChecks.mayLeaveData(requireNonNull(taker.to()).spec())) {
       warnings.add(
           "%s takes %s over from %s, whose tasks stop first; a slot may get the volume of another%s"
               .formatted(

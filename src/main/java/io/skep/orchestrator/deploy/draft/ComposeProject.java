@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * ({@code --take-over}, in which the stack replaces them). The draft is the planned deployment.
  */
 record ComposeProject(
-    NodeChecks checks, NodeFacts nodes, DraftFindings findings, List<NodeContainer> all) {
+    NodeChecks checks, NodeFacts nodes, DraftFindings findings, List<NodeContainer> containers) {
   static final String OTHER_PROJECT_HINT =
       "if this is another project, set COMPOSE_PROJECT_NAME=%s";
 
@@ -61,7 +61,7 @@ record ComposeProject(
       return List.of();
     }
     List<NodeContainer> own =
-        all.stream()
+        containers.stream()
             .filter(
                 it ->
                     step.name().equals(ComposeService.fullName(stack(), it.container().service())))
@@ -102,7 +102,7 @@ record ComposeProject(
 
   List<ContainerStep> stopSteps() {
     return steps().stream()
-        .filter(_ -> checks.takesOver())
+        .filter(_ -> checks.replacesProject())
         .flatMap(
             step ->
                 replacedBy(step).stream()
@@ -111,11 +111,11 @@ record ComposeProject(
         .toList();
   }
 
-  private ContainerStep stopStep(ServiceStep step, NodeContainer placed) {
-    FoundContainer container = placed.container();
+  private ContainerStep stopStep(ServiceStep step, NodeContainer onNode) {
+    FoundContainer container = onNode.container();
     return new ContainerStep(
-        placed.node(),
-        nodes.name(placed.node()),
+        onNode.node(),
+        nodes.name(onNode.node()),
         container.id(),
         container.name(),
         container.project(),
@@ -127,12 +127,12 @@ record ComposeProject(
 
   void check() {
     steps().forEach(step -> replacedBy(step).forEach(each -> checkMounts(step, each)));
-    if (checks.takesOver()) {
+    if (checks.replacesProject()) {
       checkTakeOver();
       return;
     }
     List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
-    if (all.isEmpty() && !silent.isEmpty() && checks.isCompose() && isNewStack()) {
+    if (containers.isEmpty() && !silent.isEmpty() && checks.usesComposeFormat() && isNewStack()) {
       findings.warn(
           "stack " + stack(),
           nodes.noResponseMessage(silent)
@@ -145,26 +145,26 @@ record ComposeProject(
           subject(),
           "it has %s, which would run beside the stack; --take-over stops them and keeps their volumes%s"
               .formatted(describe(running), otherProjectHint()));
-    } else if (!withAnonymous().isEmpty()) {
+    } else if (!withAnonymousVolumes().isEmpty()) {
       findings.refuse(
           subject(),
           "it has data in the anonymous volumes of %s; --take-over keeps them, and docker compose down gives them up%s"
-              .formatted(describe(withAnonymous()), otherProjectHint()));
+              .formatted(describe(withAnonymousVolumes()), otherProjectHint()));
     }
   }
 
   private void checkTakeOver() {
-    if (!nodes.view().allows(Feature.TAKE_OVERS)) {
-      findings.refuse("--take-over", Feature.TAKE_OVERS.refusal().message());
+    if (!nodes.view().supports(Feature.TAKE_OVERS)) {
+      findings.refuse("--take-over", Feature.TAKE_OVERS.unsupportedRejection().message());
     }
     List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
-    if (all.isEmpty() && !silent.isEmpty()) {
+    if (containers.isEmpty() && !silent.isEmpty()) {
       findings.refuseOrWarn(
           steps().stream().anyMatch(step -> step.action() == ServiceStep.Action.CREATE),
           "--take-over",
           "no node has the project, but %s; bring it back, or drain it"
               .formatted(nodes.noResponseMessage(silent)));
-    } else if (all.isEmpty()) {
+    } else if (containers.isEmpty()) {
       findings.note("--take-over", "no node has a container of the project");
     } else if (!silent.isEmpty()) {
       findings.warn(
@@ -173,7 +173,7 @@ record ComposeProject(
               + ", so containers that the project has there are not stopped");
     }
     // hidden() is what the deploying user has no right to use.
-    if (!withAnonymous().isEmpty() && checks.hidden().contains(Hidden.VOLUMES)) {
+    if (!withAnonymousVolumes().isEmpty() && checks.hiddenFromAuthor().contains(Hidden.VOLUMES)) {
       findings.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
     }
     for (ServiceStep step : steps()) {
@@ -191,9 +191,9 @@ record ComposeProject(
       }
     }
     steps().forEach(step -> replacedBy(step).forEach(each -> checkName(step, each.container())));
-    replacedContainers().forEach(this::checkOwnFiles);
+    replacedContainers().forEach(this::checkWritableLayer);
     List<NodeContainer> others =
-        all.stream().filter(it -> it.container().mayRun() && !isReplaced(it)).toList();
+        containers.stream().filter(it -> it.container().mayRun() && !isReplaced(it)).toList();
     if (!others.isEmpty()) {
       findings.warn(
           subject(),
@@ -221,9 +221,9 @@ record ComposeProject(
   }
 
   /** Warns of files outside volumes. The advice uses the ID, as the name will mean the task. */
-  private void checkOwnFiles(NodeContainer placed) {
-    FoundContainer container = placed.container();
-    Objects.requireNonNull(nodes.inventories().found().get(placed.node())).files().stream()
+  private void checkWritableLayer(NodeContainer onNode) {
+    FoundContainer container = onNode.container();
+    Objects.requireNonNull(nodes.inventories().byNode().get(onNode.node())).files().stream()
         .filter(files -> files.container().equals(container.id()))
         .forEach(
             files ->
@@ -245,20 +245,20 @@ record ComposeProject(
    * Refuses a mount that would start empty where the old container has data, as happens when the
    * same files are deployed under another project name or from another directory.
    */
-  private void checkMounts(ServiceStep step, NodeContainer placed) {
+  private void checkMounts(ServiceStep step, NodeContainer onNode) {
     ServiceSpec spec = checks.spec(step);
-    boolean isRenamed = !placed.container().project().equals(stack());
-    for (Storage storage : Storage.newIn(step)) {
+    boolean isRenamed = !onNode.container().project().equals(stack());
+    for (Storage storage : Storage.addedBy(step)) {
       boolean isEmpty =
-          !Objects.requireNonNull(nodes.inventories().found().get(placed.node()))
+          !Objects.requireNonNull(nodes.inventories().byNode().get(onNode.node()))
               .has(storage.source());
-      placed.container().mounts().stream()
+      onNode.container().mounts().stream()
           .filter(old -> old.target().equals(storage.target()) && isEmpty && storage.local())
           .filter(
               old -> Storage.of(spec).stream().noneMatch(it -> it.source().equals(old.source())))
           .filter(old -> !checks.composeVolumeName(storage.source()).contains(old.source()))
           .filter(
-              _ -> !VolumeChecks.movesFreely(spec) && (isRenamed || placed.container().mayRun()))
+              _ -> !VolumeChecks.mayLeaveData(spec) && (isRenamed || onNode.container().mayRun()))
           .forEach(
               old ->
                   findings.refuse(
@@ -266,7 +266,7 @@ record ComposeProject(
                       "%s does not exist, and %s has its data in %s; mount that, or label the service %s=freely to start without them"
                           .formatted(
                               storage.describe(),
-                              describe(List.of(placed)),
+                              describe(List.of(onNode)),
                               old.source(),
                               DataPolicy.LABEL)));
     }
@@ -280,7 +280,7 @@ record ComposeProject(
     return steps().stream().flatMap(step -> replacedBy(step).stream()).toList();
   }
 
-  private List<NodeContainer> withAnonymous() {
+  private List<NodeContainer> withAnonymousVolumes() {
     return steps().stream()
         .flatMap(
             step ->
@@ -299,7 +299,7 @@ record ComposeProject(
     return nodesOf(containers).stream()
         .map(
             node ->
-                NodeFacts.summarize(
+                NodeFacts.joinFirstFew(
                         containers.stream()
                             .filter(each -> each.node().equals(node))
                             .map(each -> each.container().name())
@@ -310,13 +310,13 @@ record ComposeProject(
   }
 
   private String otherProjectHint() {
-    return all.getFirst().container().project().equals(stack())
+    return containers.getFirst().container().project().equals(stack())
         ? ""
         : "; " + OTHER_PROJECT_HINT.formatted(stack());
   }
 
   private String subject() {
-    return "Compose project " + all.getFirst().container().project();
+    return "Compose project " + containers.getFirst().container().project();
   }
 
   private List<ServiceStep> steps() {

@@ -38,7 +38,7 @@ record DataPlacement(
   /** Returns the steps with the label added where it is needed. */
   List<ServiceStep> place(List<ServiceStep> steps) {
     Map<String, NodeId> hosts = new HashMap<>();
-    for (List<ServiceStep> group : data().groups(steps)) {
+    for (List<ServiceStep> group : locations().groups(steps)) {
       List<ServiceStep> toPlace = group.stream().filter(this::needsPlacement).toList();
       if (!toPlace.isEmpty()) {
         chooseHost(group, toPlace)
@@ -59,25 +59,25 @@ record DataPlacement(
   /** Returns the node for the group's services to place; empty if none is needed or none fits. */
   private Optional<NodeId> chooseHost(List<ServiceStep> group, List<ServiceStep> toPlace) {
     String subject = toPlace.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
-    Set<NodeId> eligible = data().eligible(group);
+    Set<NodeId> eligible = locations().eligibleNodes(group);
     Set<NodeId> fixed = union(group.stream().map(this::fixedNodes));
     Set<NodeId> candidates = new TreeSet<>(fixed.isEmpty() ? eligible : fixed);
     List<Storage> storage =
         toPlace.stream()
             .flatMap(
                 step ->
-                    data()
+                    locations()
                         .localStorage(step)
-                        .filter(it -> fixed.isEmpty() || Storage.newIn(step).contains(it)))
+                        .filter(it -> fixed.isEmpty() || Storage.addedBy(step).contains(it)))
             .toList();
     List<Storage> found =
-        storage.stream().filter(each -> !data().nodesWith(each).isEmpty()).toList();
+        storage.stream().filter(each -> !locations().nodesWith(each).isEmpty()).toList();
     Set<NodeId> composeNodes =
         union(
             toPlace.stream()
                 .filter(step -> step.from() == null)
                 .map(step -> ComposeProject.nodesOf(project.replacedBy(step))));
-    found.forEach(each -> candidates.retainAll(data().nodesWith(each)));
+    found.forEach(each -> candidates.retainAll(locations().nodesWith(each)));
     if (composeNodes.size() == 1 && !hasHostLabel(toPlace)) {
       candidates.retainAll(composeNodes);
     }
@@ -104,39 +104,39 @@ record DataPlacement(
     }
     if (found.isEmpty() && composeNodes.isEmpty()) {
       checkResponses(subject, storage, eligible);
-      return checks.isCompose() && needsPinning(group, storage) && !isSpread(group)
+      return checks.usesComposeFormat() && needsPinning(group, storage) && !isSpread(group)
           ? preferred(candidates, subject)
           : Optional.empty();
     }
-    if (composeNodes.isEmpty() && !data().hasComposeVolume(found)) {
+    if (composeNodes.isEmpty() && !locations().hasComposeVolume(found)) {
       // The data found may be stale, unless it is a path in the project's directory.
       checkResponses(
           subject,
           storage.stream().filter(it -> it.writable() && !isInProjectDirectory(it)).toList(),
           eligible);
     }
-    return chooseAmongHolders(
-        subject, group, storage, eligible, data().preferComposeNode(found, candidates));
+    return chooseNodeWithData(
+        subject, group, storage, eligible, locations().preferComposeNode(found, candidates));
   }
 
-  private Optional<NodeId> chooseAmongHolders(
+  private Optional<NodeId> chooseNodeWithData(
       String subject,
       List<ServiceStep> group,
       List<Storage> storage,
       Set<NodeId> eligible,
       Set<NodeId> candidates) {
     List<Storage> found =
-        storage.stream().filter(each -> !data().nodesWith(each).isEmpty()).toList();
+        storage.stream().filter(each -> !locations().nodesWith(each).isEmpty()).toList();
     boolean isEverywhere = candidates.equals(eligible);
-    if (!checks.isCompose() || isSpread(group)) {
+    if (!checks.usesComposeFormat() || isSpread(group)) {
       boolean isUnambiguous =
           candidates.size() == 1 && group.stream().allMatch(this::isSingleReplica);
       if (!isEverywhere && !isUnambiguous) {
         findings.refuseOrWarn(
-            checks.isCompose() || data().hasComposeVolume(found),
+            checks.usesComposeFormat() || locations().hasComposeVolume(found),
             subject,
             "%s, but it may start on other nodes; %s"
-                .formatted(data().describeLocations(found), LABEL_HINT));
+                .formatted(locations().describeLocations(found), LABEL_HINT));
       }
       return isEverywhere || !isUnambiguous ? Optional.empty() : preferred(candidates, subject);
     }
@@ -151,13 +151,13 @@ record DataPlacement(
             .filter(
                 each ->
                     each.writable()
-                        && !(each.isPath() && data().nodesWith(each).containsAll(eligible)))
+                        && !(each.isPath() && locations().nodesWith(each).containsAll(eligible)))
             .toList();
     if (!ambiguous.isEmpty()) {
       findings.refuse(
           subject,
           "%s, and it is not known which has the data; %s"
-              .formatted(data().describeLocations(ambiguous), LABEL_HINT));
+              .formatted(locations().describeLocations(ambiguous), LABEL_HINT));
       return Optional.empty();
     }
     return isEverywhere && storage.stream().noneMatch(Storage::writable)
@@ -174,14 +174,16 @@ record DataPlacement(
       List<ServiceStep> toPlace) {
     String places =
         Stream.of(
-                data().describeLocations(found),
+                locations().describeLocations(found),
                 composeNodes.isEmpty() ? "" : "Compose has run it on " + nodes.names(composeNodes))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     // Only warn if the user has chosen the node, and it can create the missing storage.
     boolean isIntended = hasHostLabel(toPlace) && found.stream().allMatch(Storage::autoCreated);
     findings.refuseOrWarn(
-        (checks.isCompose() || !composeNodes.isEmpty() || data().hasComposeVolume(found))
+        (checks.usesComposeFormat()
+                || !composeNodes.isEmpty()
+                || locations().hasComposeVolume(found))
             && !isIntended
             && Collections.disjoint(allowed, nodes.inventories().unsupported()),
         subject,
@@ -195,7 +197,7 @@ record DataPlacement(
   }
 
   private boolean isInProjectDirectory(Storage storage) {
-    return checks.isUnderProject(storage.source()) && !data().nodesWith(storage).isEmpty();
+    return checks.isUnderProject(storage.source()) && !locations().nodesWith(storage).isEmpty();
   }
 
   /** Reports eligible nodes that did not respond, because they may have the data. */
@@ -205,11 +207,11 @@ record DataPlacement(
         storage.stream().filter(Storage::autoCreated).map(Storage::describe).distinct().toList();
     if (!silent.isEmpty() && !unknown.isEmpty()) {
       findings.refuseOrWarn(
-          checks.isCompose(),
+          checks.usesComposeFormat(),
           subject,
           "%s, and may have %s; bring it back or drain it, or %s"
               .formatted(
-                  nodes.noResponseMessage(silent), NodeFacts.summarize(unknown), LABEL_HINT));
+                  nodes.noResponseMessage(silent), NodeFacts.joinFirstFew(unknown), LABEL_HINT));
     }
   }
 
@@ -220,7 +222,7 @@ record DataPlacement(
         .min(
             Comparator.comparing(
                     (NodeId id) ->
-                        !nodes.inventories().found().containsKey(id) || !nodes.node(id).isActive())
+                        !nodes.inventories().byNode().containsKey(id) || !nodes.node(id).isActive())
                 .thenComparing(id -> !withFiles.contains(id))
                 .thenComparing(id -> !id.value().equals(checks.origin().node()))
                 .thenComparing(
@@ -230,11 +232,13 @@ record DataPlacement(
   private ServiceStep pinTo(ServiceStep step, NodeId host) {
     ServiceSpec spec = checks.spec(step);
     int eligible = nodes.eligible(spec).size();
-    if (!nodes.view().allows(Feature.DATA_HOSTS)) {
+    if (!nodes.view().supports(Feature.DATA_HOSTS)) {
       if (eligible > 1) {
         findings.refuseOrWarn(
-            checks.isCompose()
-                && data().localStorage(step).anyMatch(each -> !data().nodesWith(each).isEmpty()),
+            checks.usesComposeFormat()
+                && locations()
+                    .localStorage(step)
+                    .anyMatch(each -> !locations().nodesWith(each).isEmpty()),
             step.name(),
             "it may start away from its data until the upgrade is finished; constrain it to "
                 + nodes.name(host));
@@ -247,7 +251,7 @@ record DataPlacement(
           "stays on %s, with its %s"
               .formatted(
                   nodes.name(host),
-                  data().localStorage(step).findAny().isPresent()
+                  locations().localStorage(step).findAny().isPresent()
                       ? "volumes and directories"
                       : "project"));
     }
@@ -255,7 +259,7 @@ record DataPlacement(
   }
 
   private boolean needsPlacement(ServiceStep step) {
-    return Storage.newIn(step).stream().anyMatch(Storage::local)
+    return Storage.addedBy(step).stream().anyMatch(Storage::local)
         || (step.action() == ServiceStep.Action.CREATE
             && (!AnonymousVolumes.adopted(checks.spec(step).labels()).isEmpty()
                 || staysWithProject(step)));
@@ -264,8 +268,8 @@ record DataPlacement(
   /** Whether the service replaces Compose containers on one node, and may run on that node. */
   private boolean staysWithProject(ServiceStep step) {
     Set<NodeId> composeNodes = ComposeProject.nodesOf(project.replacedBy(step));
-    return checks.takesOver()
-        && checks.isCompose()
+    return checks.replacesProject()
+        && checks.usesComposeFormat()
         && composeNodes.size() == 1
         && nodes.eligible(checks.spec(step)).containsAll(composeNodes)
         && !isSpread(List.of(step));
@@ -277,7 +281,10 @@ record DataPlacement(
     Set<NodeId> homes =
         nodes.view().shared().homes().of(step.name()).values().stream()
             .flatMap(
-                slot -> slot.homesOf(LocalVolumes.allDataSources(DeclaredSpec.task(spec))).stream())
+                slot ->
+                    slot
+                        .homesOf(LocalVolumes.allDataSources(DeclaredSpec.taskTemplate(spec)))
+                        .stream())
             .filter(home -> !home.isNamed()) // Skips homes that only a label declares.
             .map(SlotData.Home::node)
             .filter(nodes.eligible(spec)::contains)
@@ -290,10 +297,10 @@ record DataPlacement(
   /** Whether a removed service returns to its volumes, and any extra slots must join them. */
   private boolean isRecreated(ServiceStep step, List<ServiceStep> group) {
     return step.action() == ServiceStep.Action.CREATE
-        && checks.isCompose()
+        && checks.usesComposeFormat()
         && !hasHostLabel(List.of(step))
         && !isSpread(group)
-        && needsPinning(group, data().localStorage(step).toList());
+        && needsPinning(group, locations().localStorage(step).toList());
   }
 
   private boolean hasHostLabel(List<ServiceStep> toPlace) {
@@ -316,13 +323,15 @@ record DataPlacement(
     return group.stream()
         .filter(step -> !isSingleReplica(step))
         .flatMap(
-            step -> Stream.<Placement>ofNullable(DeclaredSpec.task(checks.spec(step)).placement()))
+            step ->
+                Stream.<Placement>ofNullable(
+                    DeclaredSpec.taskTemplate(checks.spec(step)).placement()))
         .anyMatch(
             it ->
                 it.maxReplicas() > 0 || (it.preferences() != null && !it.preferences().isEmpty()));
   }
 
-  private StorageLocations data() {
+  private StorageLocations locations() {
     return new StorageLocations(checks, nodes);
   }
 

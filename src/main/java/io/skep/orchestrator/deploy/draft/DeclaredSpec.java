@@ -34,8 +34,8 @@ final class DeclaredSpec {
   private DeclaredSpec() {}
 
   /** Returns the image as the file names it. */
-  static String image(ServiceSpec spec) {
-    return spec.label(StackSpec.IMAGE).orElse(spec.image());
+  static String imageInFile(ServiceSpec spec) {
+    return spec.label(StackSpec.IMAGE_LABEL).orElse(spec.image());
   }
 
   /**
@@ -47,13 +47,14 @@ final class DeclaredSpec {
       @Nullable ServiceSpec current,
       StackOptions options,
       boolean keepsDigest) {
-    String image = image(declared);
-    StackOptions.Resolved resolved = options.images().get(image);
+    String image = imageInFile(declared);
+    StackOptions.Resolved resolved = options.resolvedImages().get(image);
     ServiceSpec spec =
         current == null
             ? declared
             : withDataLabelsOf(current, declared)
-                .withTaskTemplate(task(declared).withForceUpdate(task(current).forceUpdate()));
+                .withTaskTemplate(
+                    taskTemplate(declared).withForceUpdate(taskTemplate(current).forceUpdate()));
     StackOptions.Pin pin = options.pinOf(declared).orElse(null); // names the image by its ID
     if (pin != null) {
       return withPlatforms(spec.withImage(pin.image().reference()), pin.platforms());
@@ -81,7 +82,7 @@ final class DeclaredSpec {
     String hosts = current.label(DataHosts.LABEL).orElse(null);
     return hosts == null
             || spec.label(DataHosts.LABEL).isPresent()
-            || VolumeChecks.movesFreely(spec)
+            || VolumeChecks.mayLeaveData(spec)
         ? spec
         : spec.withLabel(DataHosts.LABEL, hosts);
   }
@@ -110,7 +111,7 @@ final class DeclaredSpec {
 
   /** Whether the specs differ only in fields that replace no task, such as the replica count. */
   static boolean hasSameTasks(ServiceSpec one, ServiceSpec other) {
-    return task(one).equals(task(other))
+    return taskTemplate(one).equals(taskTemplate(other))
         && Objects.equals(one.endpointSpec(), other.endpointSpec());
   }
 
@@ -119,7 +120,7 @@ final class DeclaredSpec {
     return platforms == null || platforms.isEmpty() || previous.platforms() != null
         ? spec
         : spec.withTaskTemplate(
-            task(spec)
+            taskTemplate(spec)
                 .withPlacement(
                     new Placement(
                         previous.constraints(),
@@ -130,16 +131,16 @@ final class DeclaredSpec {
 
   /** Returns the relative mount targets, which managers accept but every node rejects. */
   static Stream<String> relativeTargets(ServiceSpec spec) {
-    return ExclusiveResources.mounts(task(spec))
+    return ExclusiveResources.mounts(taskTemplate(spec))
         .map(mount -> String.valueOf(mount.target()))
         .filter(target -> !target.startsWith("/") && !target.startsWith("{{"));
   }
 
   static Placement placement(ServiceSpec spec) {
-    return Objects.requireNonNullElse(task(spec).placement(), ANYWHERE);
+    return Objects.requireNonNullElse(taskTemplate(spec).placement(), ANYWHERE);
   }
 
-  static TaskSpec task(ServiceSpec spec) {
+  static TaskSpec taskTemplate(ServiceSpec spec) {
     return requireNonNull(spec.taskTemplate());
   }
 

@@ -50,9 +50,9 @@ public final class DeployedStacks {
             .map(id -> Objects.requireNonNullElse(all.get(id).orElseThrow().spec().format(), ""))
             .toList(),
         new SwarmFacts(
-            view::allows,
-            view::has,
-            name -> Endpoints.idOf(name, view.shared()) != null,
+            view::supports,
+            view::hasAdopted,
+            name -> Endpoints.findNetworkId(name, view.shared()) != null,
             rankedHosts(view, origin),
             hostByService(view, services.keySet()),
             portsOfOtherServices(view, services.keySet())));

@@ -24,28 +24,29 @@ import org.jspecify.annotations.Nullable;
  * A deployment that has been planned but not started.
  *
  * @param view the swarm's state plus the networks, secrets, configs and volumes the draft creates
- * @param compared the existing secrets and configs whose content was compared with the stack's
+ * @param comparedObjects the existing secrets and configs whose content was compared with the
+ *     stack's
  * @param problems why the deployment cannot start; the changes then omit the affected objects
- * @param reading whether the files were read as Compose or stack files; null without files
+ * @param interpretation whether the files were read as Compose or stack files; null without files
  */
 public record Draft(
     DeploymentSpec spec,
     StackChanges changes,
     SwarmView view,
-    List<SharedObject> compared,
+    List<SharedObject> comparedObjects,
     List<String> warnings,
     List<String> problems,
-    @Nullable StackInterpretation reading) {
+    @Nullable StackInterpretation interpretation) {
   private static final int FINGERPRINT_BYTES = 16;
 
   public Draft(
       DeploymentSpec spec,
       StackChanges changes,
       SwarmView view,
-      List<SharedObject> compared,
+      List<SharedObject> comparedObjects,
       List<String> warnings,
       List<String> problems) {
-    this(spec, changes, view, compared, warnings, problems, null);
+    this(spec, changes, view, comparedObjects, warnings, problems, null);
   }
 
   Draft withoutWarnings(Predicate<String> warning) {
@@ -53,10 +54,10 @@ public record Draft(
         spec,
         changes,
         view,
-        compared,
+        comparedObjects,
         warnings.stream().filter(warning.negate()).toList(),
         problems,
-        reading);
+        interpretation);
   }
 
   /** Returns the event that starts the deployment, with the labels common to all its services. */
@@ -100,7 +101,7 @@ public record Draft(
     }
     String text = String.join("\n", lines);
     for (SharedObject object : changes.created()) {
-      text = text.replace(object.id(), object.stepName());
+      text = text.replace(object.id(), object.kindAndName());
     }
     return HexFormat.of().formatHex(Sha256.of(text), 0, FINGERPRINT_BYTES);
   }

@@ -30,26 +30,26 @@ final class DraftFindings {
     notes.add(line(subject, text));
   }
 
-  void refuseOrWarn(boolean condition, String subject, String text) {
-    (condition ? problems : warnings).add(line(subject, text));
+  void refuseOrWarn(boolean refuse, String subject, String text) {
+    (refuse ? problems : warnings).add(line(subject, text));
   }
 
   /** Returns the draft with these findings added, and its changes replaced. */
   Draft addTo(Draft draft, StackChanges changes) {
-    StackInterpretation reading = draft.reading();
+    StackInterpretation interpretation = draft.interpretation();
     return new Draft(
         draft.spec(),
         changes,
         draft.view(),
-        draft.compared(),
+        draft.comparedObjects(),
         Stream.of(warnings, draft.warnings(), notes).flatMap(Collection::stream).toList(),
         Stream.concat(draft.problems().stream(), problems.stream()).toList(),
-        reading == null
+        interpretation == null
             ? null
             : new StackInterpretation(
-                reading.format(),
-                reading.reason(),
-                Stream.concat(reading.harmlessWarnings().stream(), notes.stream())
+                interpretation.format(),
+                interpretation.reason(),
+                Stream.concat(interpretation.harmlessWarnings().stream(), notes.stream())
                     .collect(Collectors.toSet())));
   }
 

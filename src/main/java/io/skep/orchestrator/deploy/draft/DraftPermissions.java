@@ -54,7 +54,7 @@ public final class DraftPermissions {
     StackChanges changes = draft.changes();
     // Check the secrets and configs whose content was compared first, because the other checks
     // would reveal whether guessed content is right.
-    draft.compared().forEach(object -> all.addExisting(Verb.USE, object));
+    draft.comparedObjects().forEach(object -> all.addExisting(Verb.USE, object));
     changes.networks().forEach(each -> all.addNetwork(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::addPayload);
     changes.volumes().forEach(each -> all.addVolume(each.spec(), references));
@@ -64,12 +64,12 @@ public final class DraftPermissions {
         .forEach(_ -> all.add(List.of(TAKE_OVER_PERMISSION), ""));
     if (!draft.problems().isEmpty()) {
       // A refused service has no step, but the refusal may reveal the stack's current services.
-      all.add(toReadStack(draft), draft.spec().stack());
+      all.add(toReadServices(draft), draft.spec().stack());
     }
     return all.needs;
   }
 
-  public static List<Action> toReadStack(Draft draft) {
+  public static List<Action> toReadServices(Draft draft) {
     return draft.view().services().values().stream()
         .map(each -> each.value().spec())
         .filter(spec -> spec.label(StackSpec.NAMESPACE).equals(Optional.of(draft.spec().stack())))
@@ -84,7 +84,7 @@ public final class DraftPermissions {
           requireNonNull(view.shared().networks().get(new NetworkId(object.id()))).value().spec(),
           object);
     } else {
-      addPayload(verb, SharedObjectSteps.payload(view, object).orElseThrow().spec(), object);
+      addPayload(verb, SharedObjectSteps.findPayload(view, object).orElseThrow().spec(), object);
     }
   }
 
@@ -119,7 +119,7 @@ public final class DraftPermissions {
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::listed) // those that Docker's API shows
+                .filter(Volume::holdsItsName) // those that Docker's API shows
                 .map(Volume::spec)),
         spec.name());
   }

@@ -23,20 +23,20 @@ public record EarlierImages(Draft draft) {
                     .filter(
                         spec ->
                             draft.spec().undoes() != null
-                                || DeclaredSpec.image(spec).equals(spec.image()))
+                                || DeclaredSpec.imageInFile(spec).equals(spec.image()))
                     .flatMap(spec -> PinnedImage.of(spec.image()).stream())
                     .map(image -> Map.entry(step.name(), image)));
   }
 
   /** Returns the names under which nodes may have the images. */
-  public List<String> names() {
+  public List<String> imageNames() {
     return imagesByService()
         .flatMap(it -> Stream.of(it.getValue().tag(), it.getValue().name()))
         .distinct()
         .toList();
   }
 
-  public List<NodeId> nodes() {
+  public List<NodeId> possibleSenders() {
     return draft.view().nodes().entrySet().stream()
         .filter(node -> !node.getValue().value().isDown())
         .map(Map.Entry::getKey)
@@ -46,10 +46,10 @@ public record EarlierImages(Draft draft) {
   /** Returns a refusal for each image that no node has; none unless all nodes have responded. */
   public List<String> refusals(ImageFacts facts) {
     return imagesByService()
-        .filter(_ -> facts.found().keySet().containsAll(nodes()))
+        .filter(_ -> facts.imagesByNode().keySet().containsAll(possibleSenders()))
         .filter(
             it ->
-                facts.found().values().stream()
+                facts.imagesByNode().values().stream()
                     .flatMap(List::stream)
                     .noneMatch(found -> found.id().equals(it.getValue().id())))
         .map(

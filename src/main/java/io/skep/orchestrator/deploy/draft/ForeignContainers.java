@@ -46,11 +46,11 @@ record ForeignContainers(
             .filter(each -> each.container().mayRun() && !isTask(each.container()))
             .filter(each -> !project.isReplaced(each)) // by this deployment
             .toList();
-    for (ServiceStep step : checks.changedSteps()) {
+    for (ServiceStep step : checks.createAndUpdateSteps()) {
       ServiceSpec spec = checks.spec(step);
       Set<NodeId> eligible = nodes.eligible(spec);
-      for (Storage storage : Storage.newIn(step)) {
-        if (storage.writable() && !VolumeChecks.movesFreely(spec)) {
+      for (Storage storage : Storage.addedBy(step)) {
+        if (storage.writable() && !VolumeChecks.mayLeaveData(spec)) {
           others.stream()
               .filter(each -> eligible.contains(each.node()) || isRemote(each.node(), storage))
               .forEach(each -> checkWriter(step, storage, each));
@@ -60,15 +60,17 @@ record ForeignContainers(
     }
   }
 
-  /** Whether the container is a task of a changed service; see {@link SecondWriters} for those. */
+  /**
+   * Whether the container is a task of a changed service; see {@link SecondWriterCheck} for those.
+   */
   private boolean isTask(FoundContainer container) {
     return container.project().isEmpty()
-        && checks.changedSteps().stream()
+        && checks.createAndUpdateSteps().stream()
             .anyMatch(step -> step.id().value().equals(container.service()));
   }
 
   private boolean isRemote(NodeId node, Storage storage) {
-    return Objects.requireNonNull(nodes.inventories().found().get(node))
+    return Objects.requireNonNull(nodes.inventories().byNode().get(node))
         .volume(storage.source())
         .filter(volume -> volume.remote())
         .isPresent();
@@ -80,12 +82,13 @@ record ForeignContainers(
    */
   private void checkWriter(ServiceStep step, Storage storage, NodeContainer other) {
     FoundContainer container = other.container();
-    boolean isSameProgram = SecondWriters.sameProgram(container.image(), checks.spec(step).image());
+    boolean isSameProgram =
+        SecondWriterCheck.sameProgram(container.image(), checks.spec(step).image());
     for (Mounted mount : container.mounts()) {
       boolean isSame = mount.source().equals(storage.source());
       if (mount.writable()
-          && SecondWriters.mayHoldData(mount.source())
-          && SecondWriters.mayHoldData(storage.source())
+          && SecondWriterCheck.mayHoldData(mount.source())
+          && SecondWriterCheck.mayHoldData(storage.source())
           && (isSame || (isSameProgram && mount.overlaps(storage.source())))) {
         findings.refuseOrWarn(
             !storage.isPath() || isSameProgram || mount.target().equals(storage.target()),
@@ -105,7 +108,7 @@ record ForeignContainers(
   private void checkPort(
       ServiceStep step, PortConfig port, Set<NodeId> eligible, List<NodeContainer> others) {
     PublishScope scope = PublishLabels.of(checks.spec(step).labels()).scope(port);
-    Set<NodeId> needed = new TreeSet<>(nodes.inventories().found().keySet());
+    Set<NodeId> needed = new TreeSet<>(nodes.inventories().byNode().keySet());
     if (PublishMode.HOST.is(port.publishMode())) {
       needed.retainAll(eligible);
     }
@@ -119,7 +122,7 @@ record ForeignContainers(
             .filter(
                 id ->
                     collides(
-                        Objects.requireNonNull(nodes.inventories().found().get(id)).listeners(),
+                        Objects.requireNonNull(nodes.inventories().byNode().get(id)).listeners(),
                         port,
                         scope))
             .toList();
@@ -130,10 +133,10 @@ record ForeignContainers(
             .toList();
     if (!users.isEmpty()) {
       findings.refuseOrWarn(
-          checks.isCompose() && (!holders.isEmpty() || listening.size() == needed.size()),
+          checks.usesComposeFormat() && (!holders.isEmpty() || listening.size() == needed.size()),
           step.name(),
           "port %s is in use by %s; stop that, or publish another port"
-              .formatted(portKey(port), NodeFacts.summarize(users)));
+              .formatted(portKey(port), NodeFacts.joinFirstFew(users)));
     }
   }
 
@@ -147,7 +150,7 @@ record ForeignContainers(
 
   private String describe(NodeContainer each) {
     String project = each.container().project();
-    return (checks.seesContainers()
+    return (checks.mayNameContainers()
             ? "the container "
                 + each.container().name()
                 + (project.isEmpty() ? "" : " of the Compose project " + project)

@@ -22,23 +22,25 @@ record ForeignNetworks(
 
   void check() {
     for (NewNetwork network : checks.draft().changes().networks()) {
-      declaredSubnets(network).forEach(subnet -> check(network.object().stepName(), subnet));
+      declaredSubnets(network).forEach(subnet -> check(network.object().kindAndName(), subnet));
     }
   }
 
   private void check(String subject, String subnet) {
     List<NodeId> hosts =
-        nodes.inventories().found().entrySet().stream()
+        nodes.inventories().byNode().entrySet().stream()
             .filter(each -> each.getValue().networks().contains(subnet))
             .map(Map.Entry::getKey)
             .toList();
     if (hosts.isEmpty()) {
       return;
     }
-    boolean isOfProject = !Collections.disjoint(hosts, ComposeProject.nodesOf(project.all()));
+    boolean isOfProject =
+        !Collections.disjoint(hosts, ComposeProject.nodesOf(project.containers()));
     findings.refuseOrWarn(
         isOfProject
-            || (checks.isCompose() && hosts.containsAll(nodes.inventories().found().keySet())),
+            || (checks.usesComposeFormat()
+                && hosts.containsAll(nodes.inventories().byNode().keySet())),
         subject,
         "its subnet %s is in use by a network of the engine on %s; choose another, or %s"
             .formatted(

@@ -48,12 +48,12 @@ final class ImageChoice {
     String reason =
         image.skipsRegistry()
             ? name + " is not pulled"
-            : registry.reason(name, !image.login().isEmpty());
+            : registry.reason(name, !image.registryAuth().isEmpty());
     if (!image.skipsRegistry()
         && registry.kind() == Kind.AVAILABLE
         && !image.refusedNodes().isEmpty()) {
       findings.refuseOrWarn(
-          serviceChanges && !image.hasSameName() && !image.taskNodes().isEmpty(),
+          serviceChanges && !image.isNameUnchanged() && !image.taskNodes().isEmpty(),
           image.service(),
           "only some nodes can pull %s: its registry refuses %s; run docker login, and deploy with --with-registry-auth"
               .formatted(name, image.nodes.names(image.refusedNodes())));
@@ -68,12 +68,12 @@ final class ImageChoice {
                       image.hasDigest()
                           && (image.wantsLatest()
                               || (image.isRefusedToClient()
-                                  && !image.login().isEmpty()
+                                  && !image.registryAuth().isEmpty()
                                   && !image.keepsImage())),
                       image.service(),
                       "nodes can pull its image, but "
-                          + clientVerdict.reason(name, !image.login().isEmpty())
-                          + (image.hasDigest() || image.pin().isPresent()
+                          + clientVerdict.reason(name, !image.registryAuth().isEmpty())
+                          + (image.hasDigest() || image.currentPin().isPresent()
                               ? "; so it keeps its image"
                               : "; so they may run different versions")
                           + clientVerdict.remedy()));
@@ -81,13 +81,13 @@ final class ImageChoice {
     }
     // Docker Hub rejects even valid credentials for an image that was built but never pushed.
     boolean isOnlyLocal =
-        image.pin().isPresent()
+        image.currentPin().isPresent()
             || (ImageName.registry(name).isEmpty()
                 && !image.hasDigest()
                 && image.localBuild().isPresent());
     if (!image.skipsRegistry()
         && registry.kind() == Kind.UNAUTHORIZED
-        && !image.login().isEmpty()
+        && !image.registryAuth().isEmpty()
         && !isOnlyLocal) {
       findings.refuse(image.service(), reason + "; run docker login with one that works");
       return Optional.empty();
@@ -105,10 +105,11 @@ final class ImageChoice {
     if (build != null && !image.staysUnpinned(build)) {
       return Optional.of(choosePin(build, findings, reason));
     }
-    if (image.pin().isEmpty()) {
-      checkUnpinned(findings, serviceChanges, registry, reason, build != null && image.runs(build));
+    if (image.currentPin().isEmpty()) {
+      checkUnpinned(
+          findings, serviceChanges, registry, reason, build != null && image.allTasksRun(build));
     }
-    return image.pin();
+    return image.currentPin();
   }
 
   private String buildHint() {
@@ -126,33 +127,33 @@ final class ImageChoice {
       findings.refuse(
           image.service(),
           image.access == ImageAccess.PIN
-              ? Feature.IMAGE_SENDING.refusal().message()
+              ? Feature.IMAGE_SENDING.unsupportedRejection().message()
               : "a built image needs the right " + pinPermission());
       return Optional.empty();
     }
     Optional<Pin> pin = image.localBuild().map(build -> choosePin(build, findings, ""));
-    String builder = image.stack.hints().builder();
+    String builder = image.stack.hints().builderNode();
     if (pin.isEmpty() && !builder.isEmpty()) {
       findings.refuse(
           image.service(),
           "the manager that has built %s does not have it, or does not answer".formatted(name));
-    } else if (pin.isEmpty() && image.pin().isEmpty()) {
+    } else if (pin.isEmpty() && image.currentPin().isEmpty()) {
       findings.refuse(
           image.service(),
           "the service has build, but no manager has its image %s; deploy with --build"
               .formatted(name));
     }
-    return pin.or(image::pin);
+    return pin.or(image::currentPin);
   }
 
   private Pin choosePin(Build build, DraftFindings findings, String reason) {
-    Pin currentPin = image.pin().orElse(null);
+    Pin currentPin = image.currentPin().orElse(null);
     String host = image.nodes.name(build.node());
-    boolean isFresh = image.isBuilt() && !image.stack.hints().builder().isEmpty();
+    boolean isFreshBuild = image.isBuilt() && !image.stack.hints().builderNode().isEmpty();
     if (currentPin != null && currentPin.image().id().equals(build.image().id())) {
       return currentPin;
     }
-    if (currentPin != null && !isFresh && image.builds().predates(build, currentPin.image())) {
+    if (currentPin != null && !isFreshBuild && image.builds().predates(build, currentPin.image())) {
       findings.warn(
           image.service(),
           "it keeps its image, as %s on %s is older; to deploy that, tag it again there"
@@ -171,7 +172,7 @@ final class ImageChoice {
       return currentPin;
     }
     List<Deployment> earlier =
-        currentPin == null || isFresh ? List.of() : image.deploymentsOf(build);
+        currentPin == null || isFreshBuild ? List.of() : image.deploymentsOf(build);
     if (currentPin != null && earlier.stream().anyMatch(each -> wasRolledBack(each, build))) {
       findings.warn(
           image.service(),
@@ -193,7 +194,7 @@ final class ImageChoice {
           "its image changes, because the name %s on %s points to a build that was rolled back or replaced. To keep the running image, first run 'docker tag %s %s' there; to release newer code, build again"
               .formatted(name, host, currentPin.image().tag(), name));
     }
-    if (!isFresh && image.builds().hasCompetingBuild(build)) {
+    if (!isFreshBuild && image.builds().hasCompetingBuild(build)) {
       findings.warn(
           image.service(),
           "the managers have different images %s; that of %s is the newest".formatted(name, host));
@@ -202,7 +203,7 @@ final class ImageChoice {
       findings.warn(
           image.service(),
           "%s, so the image is that of %s, pinned by its ID".formatted(reason, host));
-    } else if (!isFresh) { // The user knows the source of a fresh build.
+    } else if (!isFreshBuild) { // The user knows the source of a fresh build.
       findings.note(
           image.service(), "the image is %s of %s, pinned by its ID".formatted(name, host));
     }
@@ -234,11 +235,11 @@ final class ImageChoice {
     boolean isFinal = image.skipsRegistry() || registry.refuses();
     boolean isKnown = isFinal || registry.kind() == Kind.UNREACHABLE;
     boolean isNowhere = image.builds().isOnNoNode();
-    List<NodeId> lacking = image.builds().nodesWithout(image.builds().eligible());
+    List<NodeId> lacking = image.builds().nodesWithout(image.builds().eligibleNodes());
     List<NodeId> nodesAtRisk =
-        image.mustMove() && lacking.containsAll(image.builds().eligible())
+        image.tasksMustMove() && lacking.containsAll(image.builds().eligibleNodes())
             ? lacking
-            : image.hasSameName() ? List.of() : image.builds().nodesWithout(image.taskNodes());
+            : image.isNameUnchanged() ? List.of() : image.builds().nodesWithout(image.taskNodes());
     String advice =
         (image.skipsRegistry() ? "" : registry.remedy())
             + buildHint()
@@ -251,7 +252,8 @@ final class ImageChoice {
         && image.declared.replicas().orElse(1L) > 0
         && ((isFinal
                 && isNowhere
-                && image.tasks.stream().noneMatch(task -> image.hasSameName() && task.isRunning()))
+                && image.tasks.stream()
+                    .noneMatch(task -> image.isNameUnchanged() && task.isRunning()))
             || (isKnown && !nodesAtRisk.isEmpty()))) {
       findings.refuse(image.service(), reason + ", and " + missing + advice);
     } else if (!lacking.isEmpty() && (isKnown || image.clientVerdict().isPresent())) {

@@ -9,23 +9,23 @@ import java.util.Optional;
 /**
  * What the nodes have reported about the images of a stack.
  *
- * @param found the requested images that each responding node has
+ * @param imagesByNode the requested images that each responding node has
  * @param registries the registry's response to each node that queried it, by service name
  */
 public record ImageFacts(
-    Map<NodeId, List<FoundImage>> found, Map<String, List<RegistryResponse>> registries) {
+    Map<NodeId, List<FoundImage>> imagesByNode, Map<String, List<RegistryResponse>> registries) {
   /** A registry's response to one node's credentials; the error is empty if the node can pull. */
   public record RegistryResponse(NodeId node, String error) {}
 
   public static final ImageFacts NONE = new ImageFacts(Map.of(), Map.of());
 
   Optional<FoundImage> find(NodeId node, String name) {
-    return found.getOrDefault(node, List.of()).stream()
+    return imagesByNode.getOrDefault(node, List.of()).stream()
         .filter(it -> it.name().equals(name))
         .findFirst();
   }
 
   boolean lacks(NodeId node, String name) {
-    return found.containsKey(node) && find(node, name).isEmpty();
+    return imagesByNode.containsKey(node) && find(node, name).isEmpty();
   }
 }

@@ -7,19 +7,20 @@ import java.util.Set;
  * What the client reports about a stack's images, which are named as in the stack's files.
  *
  * @param built images not to look up in a registry: just built, or named only by a build section
- * @param builder the ID of the node that has just built them; otherwise empty
- * @param build the ID in their {@link BuildTag}; empty if they were built under their own names
+ * @param builderNode the ID of the node that has just built them; otherwise empty
+ * @param buildId the ID in their {@link BuildTag}; empty if they were built under their own names
  * @param buildable the images of services with a build section
- * @param refusals the registry's error for each image that got no digest; empty for no response
- * @param resolves false if only the built images are to be pinned to a digest or an ID
+ * @param registryErrors the registry's error for each image that got no digest; empty for no
+ *     response
+ * @param resolvesTags false if only the built images are to be pinned to a digest or an ID
  */
 public record ImageHints(
     Set<String> built,
-    String builder,
-    String build,
+    String builderNode,
+    String buildId,
     Set<String> buildable,
-    Map<String, String> refusals,
-    boolean resolves) {
+    Map<String, String> registryErrors,
+    boolean resolvesTags) {
   /** The extension key in the Compose model. Managers of earlier releases ignore it. */
   public static final String KEY = "x-skep-images";
 }

@@ -32,7 +32,7 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
           + " --resolve-image always";
 
   /** Whether a deployment plan's warning only says that a service keeps its image. */
-  public static boolean isKeptNote(String warning) {
+  public static boolean isImageKeptWarning(String warning) {
     return warning.endsWith(KEPT_NOTE);
   }
 
@@ -50,24 +50,24 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     if (!isCompose && policy == PullPolicy.ALWAYS) {
       return DeclaredSpec.complete(declared, current, options, options.keepDigests());
     }
-    boolean keeps = keeps(policy);
+    boolean keepsImage = keepsImage(policy);
     ServiceSpec spec =
-        DeclaredSpec.complete(declared, current, options, keeps || options.keepDigests());
+        DeclaredSpec.complete(declared, current, options, keepsImage || options.keepDigests());
     if (policy == PullPolicy.ALWAYS) {
       return withPullPolicy(spec, null);
     }
     if (PinnedImage.of(spec.image()).isPresent()) {
       return withPullPolicy(spec, supportsPolicy ? policy.labelValue() : null);
     }
-    String imageName = ImageName.familiar(DeclaredSpec.image(declared));
+    String imageName = ImageName.familiar(DeclaredSpec.imageInFile(declared));
     boolean isUnchanged = current != null && spec.image().equals(current.image());
     boolean isPinned = isUnchanged && spec.image().contains("@");
-    if (!supportsPolicy && keeps && !isPinned && !imageName.contains("@")) {
+    if (!supportsPolicy && keepsImage && !isPinned && !imageName.contains("@")) {
       warning.accept(
           declared.name()
               + ": the registry's image takes the place of the node's, as the upgrade is not"
               + " finished; finish it first, or name the image by its digest");
-    } else if (keeps && policy != PullPolicy.NEVER && !imageName.contains("@")) {
+    } else if (keepsImage && policy != PullPolicy.NEVER && !imageName.contains("@")) {
       warning.accept(declared.name() + KEPT_NOTE);
     }
     // A digest already fixes the image, so do not add the label, which would replace tasks.
@@ -76,11 +76,11 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
       return withPullPolicy(spec, null);
     }
     return withPullPolicy(
-        keeps && !isUnchanged ? spec.withImage(imageName) : spec, policy.labelValue());
+        keepsImage && !isUnchanged ? spec.withImage(imageName) : spec, policy.labelValue());
   }
 
   /** Whether a service with this policy keeps its image when its tag moves in the registry. */
-  boolean keeps(PullPolicy policy) {
+  boolean keepsImage(PullPolicy policy) {
     return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !wantsLatest);
   }
 
@@ -92,14 +92,14 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     if (current == null ? takesOver : policyOf(current).orElse(null) == PullPolicy.TAKEN_OVER) {
       return PullPolicy.TAKEN_OVER;
     }
-    return isCompose && hasData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
+    return isCompose && hasWritableData(declared) ? PullPolicy.MISSING : PullPolicy.ALWAYS;
   }
 
   private static Optional<PullPolicy> policyOf(@Nullable ServiceSpec spec) {
     return PullPolicy.of(spec == null ? null : spec.taskTemplate());
   }
 
-  private static boolean hasData(ServiceSpec spec) {
+  private static boolean hasWritableData(ServiceSpec spec) {
     String shared =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.VOLUMES_FROM, "");
     return Stream.of(shared.split(",", -1)).anyMatch(it -> !it.matches("|.*:ro"))

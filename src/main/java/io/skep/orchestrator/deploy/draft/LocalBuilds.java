@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * what the other nodes run.
  *
  * @param facts what the nodes have reported about their images
- * @param eligible the nodes on which the service may run, and that are not drained
+ * @param eligibleNodes the nodes on which the service may run, and that are not drained
  */
-record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligible) {
+record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligibleNodes) {
   /** An image, and a node that has it. */
   record Build(NodeId node, FoundImage image) {}
 
@@ -51,31 +51,32 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         .max(Comparator.comparingLong(build -> build.image().namedAtMillis()))
         .or(
             () ->
-                buildsOn(eligible.stream())
+                buildsOn(eligibleNodes.stream())
                     .findFirst()
                     .filter(
                         first ->
                             builderNodeId.isEmpty()
-                                && nodesWithout(eligible).isEmpty()
+                                && nodesWithout(eligibleNodes).isEmpty()
                                 && !differsOnSomeNode(first)));
   }
 
   /** Whether an eligible node has a different image under this name. */
   boolean differsOnSomeNode(Build build) {
-    return buildsOn(eligible.stream())
+    return buildsOn(eligibleNodes.stream())
         .anyMatch(other -> !other.image().id().equals(build.image().id()));
   }
 
   /** Whether the build suits its node, and a node of another platform has its own build too. */
   boolean hasOtherPlatform(Build build) {
-    return suits(build)
-        && buildsOn(eligible.stream())
+    return suitsItsNode(build)
+        && buildsOn(eligibleNodes.stream())
             .anyMatch(
                 other ->
-                    !other.image().platform().equals(build.image().platform()) && suits(other));
+                    !other.image().platform().equals(build.image().platform())
+                        && suitsItsNode(other));
   }
 
-  private boolean suits(Build build) {
+  private boolean suitsItsNode(Build build) {
     return platforms(Stream.of(build.node())).stream()
         .anyMatch(build.image().platform().asConstraint()::matches);
   }
@@ -101,10 +102,10 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
 
   /** Whether no eligible node has the image. False if a node is too old to report its images. */
   boolean isOnNoNode() {
-    return !nodesWithout(eligible).isEmpty()
-        && buildsOn(eligible.stream()).findAny().isEmpty()
-        && eligible.stream()
-            .filter(node -> !facts.found().containsKey(node))
+    return !nodesWithout(eligibleNodes).isEmpty()
+        && buildsOn(eligibleNodes.stream()).findAny().isEmpty()
+        && eligibleNodes.stream()
+            .filter(node -> !facts.imagesByNode().containsKey(node))
             .allMatch(
                 node ->
                     view.node(node)
@@ -119,7 +120,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
     NodeId node = task.nodeId();
     return node != null
         && task.isRunning()
-        && (!facts.found().containsKey(node)
+        && (!facts.imagesByNode().containsKey(node)
             || facts
                 .find(node, name)
                 .filter(
@@ -136,18 +137,18 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
    * earlier date.
    */
   boolean predates(Build build, PinnedImage pinned) {
-    boolean isManagerAway = managers().anyMatch(node -> !facts.found().containsKey(node));
-    return facts.found().keySet().stream()
+    boolean isManagerSilent = managers().anyMatch(node -> !facts.imagesByNode().containsKey(node));
+    return facts.imagesByNode().keySet().stream()
         .flatMap(node -> facts.find(node, pinned.tag()).stream())
-        .mapToLong(image -> Math.max(image.created(), isManagerAway ? image.namedAtMillis() : 0))
+        .mapToLong(image -> Math.max(image.created(), isManagerSilent ? image.namedAtMillis() : 0))
         .min()
         .stream()
-        .anyMatch(since -> build.image().namedAtMillis() < since);
+        .anyMatch(pinnedAt -> build.image().namedAtMillis() < pinnedAt);
   }
 
   /** Returns the eligible nodes' platforms if the build suits none of them; otherwise empty. */
   List<String> unsupportedPlatforms(Build build) {
-    List<Platform> all = platforms(eligible.stream());
+    List<Platform> all = platforms(eligibleNodes.stream());
     return all.stream().anyMatch(build.image().platform().asConstraint()::matches)
         ? List.of()
         : all.stream().map(Platform::format).distinct().sorted().toList();

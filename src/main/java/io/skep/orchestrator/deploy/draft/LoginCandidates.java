@@ -8,7 +8,7 @@ import io.skep.entity.deployment.StackChanges;
 import io.skep.entity.service.Service;
 import io.skep.model.Sealed;
 import io.skep.model.spec.container.ImageName;
-import io.skep.state.RollbackLogin;
+import io.skep.state.RollbackCredentials;
 import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Objects;
@@ -43,14 +43,14 @@ public final class LoginCandidates {
       List<Sealed> newer = to.registryAuth() == null ? List.of() : siblingLogins(image);
       return new Ranking(to.registryAuth(), newer);
     }
-    List<Sealed> own = RollbackLogin.credentialsFor(current, image);
+    List<Sealed> own = RollbackCredentials.credentialsFor(current, image);
     if (draft.spec().undoes() == null) {
       return new Ranking(
           to.registryAuth(),
-          RollbackLogin.isUnchanged(current, to.registryAuth(), image) ? List.of() : own);
+          RollbackCredentials.isUnchanged(current, to.registryAuth(), image) ? List.of() : own);
     }
     return new Ranking(
-        RollbackLogin.keepsCurrent(draft.view(), step.id(), to.spec())
+        RollbackCredentials.keepsCurrent(draft.view(), step.id(), to.spec())
             ? current.registryAuth()
             : to.registryAuth(),
         Stream.concat(own.stream(), Stream.ofNullable(to.registryAuth())).toList());

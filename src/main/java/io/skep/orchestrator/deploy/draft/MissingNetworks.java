@@ -18,13 +18,13 @@ record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings finding
   static Stream<String> hostNetworks(ServiceSpec spec) {
     String value =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.LOCAL_NETWORKS, "");
-    return ContainerOption.LOCAL_NETWORKS.accepts(value)
+    return ContainerOption.LOCAL_NETWORKS.isValidValue(value)
         ? LocalNetwork.parse(value).stream().map(LocalNetwork::name)
         : Stream.empty();
   }
 
   void check() {
-    for (ServiceStep step : checks.changedSteps()) {
+    for (ServiceStep step : checks.createAndUpdateSteps()) {
       hostNetworks(checks.spec(step)).forEach(name -> check(step, name));
     }
   }
@@ -47,7 +47,7 @@ record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings finding
   }
 
   private Stream<NodeId> nodesWhere(String name, boolean hasNetwork) {
-    return nodes.inventories().found().entrySet().stream()
+    return nodes.inventories().byNode().entrySet().stream()
         .filter(each -> each.getValue().networks().contains(name) == hasNetwork)
         .map(each -> each.getKey());
   }

@@ -13,41 +13,44 @@ import java.util.TreeSet;
  */
 record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   void check() {
-    for (ServiceStep step : checks.changedSteps()) {
+    for (ServiceStep step : checks.createAndUpdateSteps()) {
       Set<NodeId> eligible = nodes.eligible(checks.spec(step));
-      for (Storage storage : Storage.newIn(step)) {
+      for (Storage storage : Storage.addedBy(step)) {
         Set<NodeId> nodesWith = nodes.inventories().nodesWith(storage.source());
         if (nodesWith.isEmpty()) {
-          checkOnNoNode(step, storage, eligible);
+          checkMissingEverywhere(step, storage, eligible);
         } else if (checks.spec(step).isGlobal()
             || !storage.local()
-            || VolumeChecks.movesFreely(checks.spec(step))) {
+            || VolumeChecks.mayLeaveData(checks.spec(step))) {
           checkOnAllNodes(step, storage, eligible, nodesWith);
         }
       }
     }
   }
 
-  private void checkOnNoNode(ServiceStep step, Storage storage, Set<NodeId> eligible) {
+  private void checkMissingEverywhere(ServiceStep step, Storage storage, Set<NodeId> eligible) {
     ServiceSpec spec = checks.spec(step);
     boolean isCertain = eligible.stream().noneMatch(nodes.inventories().unsupported()::contains);
     if (!storage.autoCreated()) {
-      List<NodeId> silent = nodes.unresponsive(eligible);
+      List<NodeId> unresponsive = nodes.unresponsive(eligible);
       // Swarm creates a missing external volume, but fails on a missing path.
       findings.refuseOrWarn(
-          isCertain && (storage.isPath() ? !mayBeCreated(storage) : checks.isCompose()),
+          isCertain && (storage.isPath() ? !mayBeCreated(storage) : checks.usesComposeFormat()),
           step.name(),
           missingMessage(
               storage,
-              "on no node" + (silent.isEmpty() ? "" : ", and " + nodes.noResponseMessage(silent))));
+              "on no node"
+                  + (unresponsive.isEmpty()
+                      ? ""
+                      : ", and " + nodes.noResponseMessage(unresponsive))));
     } else if (!storage.isPath()) {
       checks.composeVolumeName(storage.source()).stream()
-          .filter(_ -> !VolumeChecks.movesFreely(spec))
+          .filter(_ -> !VolumeChecks.mayLeaveData(spec))
           .forEach(other -> checkOtherProject(step, storage, other));
     } else if (storage.local()
         && checks.origin().nonEmptyBindSources().contains(storage.source())) {
       findings.refuseOrWarn(
-          isCertain && !VolumeChecks.movesFreely(spec),
+          isCertain && !VolumeChecks.mayLeaveData(spec),
           step.name(),
           "%s is where this command runs, but on no node; copy it to a node, or send files with configs"
               .formatted(storage.source()));
@@ -65,14 +68,14 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
   private void checkOnAllNodes(
       ServiceStep step, Storage storage, Set<NodeId> eligible, Set<NodeId> nodesWith) {
     Set<NodeId> nodesWithout = new TreeSet<>(eligible);
-    nodesWithout.retainAll(nodes.inventories().found().keySet());
+    nodesWithout.retainAll(nodes.inventories().byNode().keySet());
     nodesWithout.removeAll(nodesWith);
     nodesWithout.removeIf(id -> nodes.node(id).isDrained());
     boolean isNeeded =
         !storage.autoCreated() || (storage.isPath() && storage.local() && !storage.writable());
     if (!nodesWithout.isEmpty() && isNeeded) {
       findings.refuseOrWarn(
-          checks.isCompose() && !mayBeCreated(storage),
+          checks.usesComposeFormat() && !mayBeCreated(storage),
           step.name(),
           missingMessage(storage, "not on " + nodes.names(nodesWithout))
               + ", or constrain the service to "
@@ -89,7 +92,7 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
 
   /** Whether another mount of the stack may create the path first. */
   private boolean mayBeCreated(Storage path) {
-    return checks.changedSteps().stream()
+    return checks.createAndUpdateSteps().stream()
         .flatMap(step -> Storage.of(checks.spec(step)).stream())
         .anyMatch(
             other ->
@@ -105,7 +108,7 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
   private void checkOtherProject(ServiceStep step, Storage storage, String other) {
     String project = checks.origin().name();
     List<NodeId> nodesWith =
-        nodes.inventories().found().entrySet().stream()
+        nodes.inventories().byNode().entrySet().stream()
             .filter(
                 it ->
                     it.getValue()
@@ -114,11 +117,11 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
                         .isPresent())
             .map(it -> it.getKey())
             .toList();
-    boolean isOfAStack =
+    boolean isUsedByService =
         nodes.view().services().values().stream()
             .flatMap(each -> Storage.of(each.value().spec()).stream())
             .anyMatch(each -> each.source().equals(other));
-    if (!nodesWith.isEmpty() && !isOfAStack) {
+    if (!nodesWith.isEmpty() && !isUsedByService) {
       findings.refuse(
           step.name(),
           "%1$s would be empty, while Compose has the data in %2$s on %3$s; name the stack %4$s, or declare the volume with external: true and name: %2$s; %5$s"

@@ -54,7 +54,9 @@ record MountedImages(SwarmView view, StackOptions options) {
     // As with a service's own image, keep the pin unless a registry has a digest for the name.
     return mounted.stream()
         .filter(
-            tag -> PinnedImage.isTagOf(tag, name) && !options.images().containsKey(declaredName))
+            tag ->
+                PinnedImage.isTagOf(tag, name)
+                    && !options.resolvedImages().containsKey(declaredName))
         .findFirst()
         .orElse(declaredName);
   }

@@ -18,9 +18,11 @@ import java.util.stream.Stream;
  * nodes. Queries only what the changes mount and publish, which their author is allowed to use.
  *
  * @param origin where the client read the stack's files
- * @param takesOver whether the stack replaces a Compose project, whose containers are then stopped
+ * @param replacesProject whether the stack replaces a Compose project, whose containers are then
+ *     stopped
  */
-public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, Set<Hidden> hidden) {
+public record NodeChecks(
+    Draft draft, ProjectOrigin origin, boolean replacesProject, Set<Hidden> hiddenFromAuthor) {
   /** What the deployment's author may not see or use, beyond what the stack itself names. */
   public enum Hidden {
     CONTAINERS,
@@ -32,12 +34,12 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
   /** Returns the query for the nodes, which is empty if the draft is already refused. */
   public InventoryQuery query() {
     if (draft.spec().undoes() != null) {
-      return UndoneTakeOver.query(draft); // it reverts an earlier deployment
+      return TakeOverUndoCheck.query(draft); // it reverts an earlier deployment
     }
-    List<ServiceStep> steps = draft.problems().isEmpty() ? changedSteps() : List.of();
+    List<ServiceStep> steps = draft.problems().isEmpty() ? createAndUpdateSteps() : List.of();
     List<Storage> storage =
         steps.stream()
-            .filter(step -> !Storage.newIn(step).isEmpty())
+            .filter(step -> !Storage.addedBy(step).isEmpty())
             .flatMap(step -> Storage.of(spec(step)).stream())
             .toList();
     List<String> volumes =
@@ -45,7 +47,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     List<String> paths = storage.stream().filter(Storage::isPath).map(Storage::source).toList();
     boolean needsProject =
         draft.problems().isEmpty()
-            && (takesOver
+            && (replacesProject
                 || !storage.isEmpty()
                 || steps.stream().anyMatch(it -> it.from() == null));
     return new InventoryQuery(
@@ -70,32 +72,32 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
                         Stream.concat(
                             Stream.of(it.object().name()), ForeignNetworks.declaredSubnets(it)))
                 .toList()),
-        takesOver && needsProject);
+        replacesProject && needsProject);
   }
 
   /** Returns the draft with the findings, the data placement labels, and the containers to stop. */
-  public Draft complete(Inventories answers) {
+  public Draft completeDraft(Inventories answers) {
     Draft checked = runChecks(answers);
     DraftFindings findings = new DraftFindings();
     VolumeChecks.splitVolumeWarnings(checked).forEach(findings.warnings::add);
     Draft result = findings.addTo(checked, checked.changes());
-    return hidden.contains(Hidden.SERVICES)
+    return hiddenFromAuthor.contains(Hidden.SERVICES)
         ? result.withoutWarnings(StackDraft::isOrphanWarning)
         : result;
   }
 
   private Draft runChecks(Inventories answers) {
-    if (query().asksNothing()) {
+    if (query().hasNoCriteria()) {
       return draft;
     }
     NodeFacts nodes = new NodeFacts(draft.view(), answers);
     if (draft.spec().undoes() != null) {
-      return UndoneTakeOver.check(draft, nodes);
+      return TakeOverUndoCheck.check(draft, nodes);
     }
     DraftFindings findings = new DraftFindings();
     if (!answers.unsupported().isEmpty()) {
       findings.refuseOrWarn(
-          takesOver && answers.found().isEmpty(),
+          replacesProject && answers.byNode().isEmpty(),
           nodes.names(answers.unsupported()),
           "not asked for volumes, containers and ports, as an earlier release of Skep runs there");
     }
@@ -119,19 +121,19 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
   }
 
   /** Whether the files are read as Compose files. Stack files may do whatever Swarm allows. */
-  boolean isCompose() {
+  boolean usesComposeFormat() {
     String format = draft.spec().format();
     return format != null && !format.equals("stack");
   }
 
-  boolean seesContainers() {
-    return takesOver || !hidden.contains(Hidden.CONTAINERS);
+  boolean mayNameContainers() {
+    return replacesProject || !hiddenFromAuthor.contains(Hidden.CONTAINERS);
   }
 
   /** Returns the names and the directory that may identify the Compose project, best first. */
   List<String> projects() {
     return Stream.of(draft.spec().stack(), origin.name(), origin.directory())
-        .filter(each -> seesContainers() && !each.isEmpty())
+        .filter(each -> mayNameContainers() && !each.isEmpty())
         .toList();
   }
 
@@ -141,7 +143,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return volume.startsWith(stack + "_")
             && !origin.name().isEmpty()
             && !origin.name().equals(stack)
-            && !hidden.contains(Hidden.VOLUMES)
+            && !hiddenFromAuthor.contains(Hidden.VOLUMES)
         ? List.of(origin.name() + volume.substring(stack.length()))
         : List.of();
   }
@@ -150,7 +152,7 @@ public record NodeChecks(Draft draft, ProjectOrigin origin, boolean takesOver, S
     return origin.directory().startsWith("/") && path.startsWith(origin.directory() + "/");
   }
 
-  List<ServiceStep> changedSteps() {
+  List<ServiceStep> createAndUpdateSteps() {
     return draft.changes().services().stream().filter(step -> step.to() != null).toList();
   }
 

@@ -22,7 +22,7 @@ record NodeFacts(SwarmView view, Inventories inventories) {
   record NodeContainer(NodeId node, FoundContainer container) {}
 
   List<NodeContainer> containers() {
-    return inventories.found().entrySet().stream()
+    return inventories.byNode().entrySet().stream()
         .flatMap(
             each ->
                 each.getValue().containers().stream()
@@ -36,8 +36,10 @@ record NodeFacts(SwarmView view, Inventories inventories) {
     return view.nodes().entrySet().stream()
         .filter(
             node ->
-                Eligibility.meets(
-                    node.getKey(), node.getValue().value(), DeclaredSpec.task(spec).placement()))
+                Eligibility.meetsConstraints(
+                    node.getKey(),
+                    node.getValue().value(),
+                    DeclaredSpec.taskTemplate(spec).placement()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -78,11 +80,11 @@ record NodeFacts(SwarmView view, Inventories inventories) {
   }
 
   String names(Collection<NodeId> nodes) {
-    return summarize(nodes.stream().map(this::name).sorted().toList());
+    return joinFirstFew(nodes.stream().map(this::name).sorted().toList());
   }
 
   /** Joins the first few items with commas, and counts the rest. */
-  static String summarize(List<String> items) {
+  static String joinFirstFew(List<String> items) {
     return items.stream().limit(MAX_LISTED).collect(Collectors.joining(", "))
         + (items.size() > MAX_LISTED ? " and " + (items.size() - MAX_LISTED) + " more" : "");
   }

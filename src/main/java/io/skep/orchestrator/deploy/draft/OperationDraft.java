@@ -157,7 +157,7 @@ public final class OperationDraft {
     }
     List<Dependency> awaited =
         operation == Operation.STOP
-            ? clients(name)
+            ? dependents(name)
             : order.dependenciesAmong(selected::contains, name);
     awaited.forEach(each -> visit(each.service()));
     ServiceId id = requireNonNull(members.get(name));
@@ -169,13 +169,13 @@ public final class OperationDraft {
   }
 
   /** Returns the service's dependents, which stop first because they may still write to it. */
-  private List<Dependency> clients(String server) {
+  private List<Dependency> dependents(String dependency) {
     return selected.stream()
         .filter(
-            client ->
-                order.dependenciesAmong(selected::contains, client).stream()
-                    .anyMatch(each -> each.service().equals(server)))
-        .map(client -> new Dependency(client, Dependency.Condition.STARTED, false))
+            dependent ->
+                order.dependenciesAmong(selected::contains, dependent).stream()
+                    .anyMatch(each -> each.service().equals(dependency)))
+        .map(dependent -> new Dependency(dependent, Dependency.Condition.STARTED, false))
         .toList();
   }
 
@@ -187,27 +187,27 @@ public final class OperationDraft {
       // A repeated stop waits again for the tasks that have not stopped.
       return operation == Operation.STOP
           ? UnstoppedTasks.of(view, id).describe().map(_ -> spec)
-          : Optional.of(StoppedLabel.started(spec));
+          : Optional.of(StoppedLabel.removeFrom(spec));
     }
     if (operation == Operation.STOP) {
       return isFinished(id, service) ? Optional.empty() : Optional.of(StoppedLabel.stopped(spec));
     }
     // A job or a run-once service, such as a database migration, reruns only if the user names it.
     boolean mayRun = named.contains(name) || !(spec.runsToCompletion() || isFinished(id, service));
-    boolean isDue =
+    boolean needsRestart =
         operation == Operation.RESTART
-            || (!Schedule.isRequested(spec) && hasEnded(id))
+            || (!Schedule.isSetOn(spec) && hasEnded(id))
             || lastTasks(id).stream().anyMatch(task -> task.status().wasStoppedByUser());
-    return mayRun && isDue ? Optional.of(RestartLabel.restarted(spec)) : Optional.empty();
+    return mayRun && needsRestart ? Optional.of(RestartLabel.restarted(spec)) : Optional.empty();
   }
 
   /** Whether a run-once service has completed, or an unscheduled job has ended in any way. */
   private boolean isFinished(ServiceId id, Service service) {
     if (service.spec().runsToCompletion()) {
-      return !Schedule.isRequested(service.spec()) && hasEnded(id);
+      return !Schedule.isSetOn(service.spec()) && hasEnded(id);
     }
     return service.runsNoTasks()
-        ? service.hasUpdateMessage(UpdateStatus.HAD_COMPLETED) // set by a rollback
+        ? service.hasUpdateMessage(UpdateStatus.DONE_BEFORE_ROLLBACK) // set by a rollback
         : hasEnded(id)
             && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
   }
@@ -232,7 +232,7 @@ public final class OperationDraft {
       problems.add(
           service.name()
               + ": canaries of an update wait; promote them or roll the service back first");
-    } else if (!service.hasSettled()) {
+    } else if (!service.hasNoOpenUpdate()) {
       warnings.add(
           service.name() + " has an unfinished update, whose spec all its new tasks will get");
     }
@@ -241,7 +241,7 @@ public final class OperationDraft {
         service.name(),
         Action.UPDATE,
         StackDraft.currentVersion(view, id),
-        new Version(AutomatedSpecs.asDeclared(service, spec), service.registryAuth(), 0),
+        new Version(AutomatedSpecs.withDeclaredReplicas(service, spec), service.registryAuth(), 0),
         awaited,
         null);
   }

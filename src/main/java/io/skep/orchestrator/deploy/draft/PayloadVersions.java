@@ -1,6 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
-import io.skep.command.admission.PayloadUseRules;
+import io.skep.command.admission.SecretConfigRules;
 import io.skep.entity.deployment.StackChanges.PayloadStep;
 import io.skep.entity.deployment.StackChanges.SharedObject;
 import io.skep.entity.payload.PayloadCommand.RemovePayload;
@@ -56,15 +56,15 @@ final class PayloadVersions {
   private final SwarmView view;
   private final String stack;
   private final SecretBox box; // encrypts ("seals") and decrypts payloads
-  private final Supplier<String> ids;
+  private final Supplier<String> newIds;
 
   private record Version(SharedObject object, SealedPayload stored) {}
 
-  PayloadVersions(SwarmView view, StackSpec stack, SecretBox box, Supplier<String> ids) {
+  PayloadVersions(SwarmView view, StackSpec stack, SecretBox box, Supplier<String> newIds) {
     this.view = view;
     this.stack = stack.name();
     this.box = box;
-    this.ids = ids;
+    this.newIds = newIds;
     Stream.concat(stack.secrets().stream(), stack.configs().stream())
         .forEach(each -> takenNames.add(each.name()));
   }
@@ -87,7 +87,7 @@ final class PayloadVersions {
               .orElseGet(() -> create(kind, payload, content, versions));
       chosen.put(new ObjectName(kind, payload.name()), object);
       versions.stream()
-          .filter(each -> isOwn(each.stored()) && !each.object().equals(object))
+          .filter(each -> belongsToStack(each.stored()) && !each.object().equals(object))
           .skip(KEPT_VERSIONS - 1)
           .map(Version::object)
           .filter(each -> isUnused(view, each))
@@ -117,13 +117,13 @@ final class PayloadVersions {
         .filter(
             each ->
                 each.stored().name().equals(name)
-                    || (isOwn(each.stored())
+                    || (belongsToStack(each.stored())
                         && name.equals(
                             labels(each.stored().spec()).get(PayloadSpec.VERSION_OF_LABEL))))
         .toList();
   }
 
-  private boolean isOwn(SealedPayload stored) {
+  private boolean belongsToStack(SealedPayload stored) {
     return stack.equals(labels(stored.spec()).get(StackSpec.NAMESPACE));
   }
 
@@ -151,15 +151,15 @@ final class PayloadVersions {
 
   private static boolean isUnused(SwarmView view, SharedObject object) {
     return (object.kind() == EntityKind.SECRET
-            ? PayloadUseRules.of(new SecretId(object.id()), new RemovePayload())
-            : PayloadUseRules.of(new ConfigId(object.id()), new RemovePayload()))
+            ? SecretConfigRules.of(new SecretId(object.id()), new RemovePayload())
+            : SecretConfigRules.of(new ConfigId(object.id()), new RemovePayload()))
         .check(view)
         .isEmpty();
   }
 
   private SharedObject reuse(Version version, StackPayload payload) {
     PayloadSpec desired = spec(payload, version.object().name());
-    if (isOwn(version.stored()) && !desired.equals(version.stored().spec())) {
+    if (belongsToStack(version.stored()) && !desired.equals(version.stored().spec())) {
       steps.add(new PayloadStep(version.object(), version.stored().spec(), desired, null));
     }
     return version.object();
@@ -170,7 +170,7 @@ final class PayloadVersions {
     SharedObject object =
         new SharedObject(
             kind,
-            ids.get(),
+            newIds.get(),
             versions.isEmpty()
                 ? payload.name()
                 : nextName(kind, payload.name(), versions.getFirst().object().name()));

@@ -1,6 +1,6 @@
 package io.skep.orchestrator.deploy.draft;
 
-import io.skep.audit.history.LastRolledOut;
+import io.skep.audit.history.LastGoodRevision;
 import io.skep.audit.history.LoggedEvents;
 import io.skep.audit.history.ServiceRevisions;
 import io.skep.audit.history.StoredEvents;
@@ -27,14 +27,14 @@ public record PlanningHistory(StoredEvents history) {
    * revision, because the paused spec would replace the tasks that still serve. Empty if the
    * service cannot return to that revision.
    */
-  Optional<Version> fallback(SwarmView view, ServiceId id, Service current) {
+  Optional<Version> rollbackTarget(SwarmView view, ServiceId id, Service current) {
     UpdateStatus status = current.updateStatus();
     if (status == null || !UpdateState.PAUSED.is(status.state())) {
       return Optional.empty();
     }
     return ServiceRevisions.of(
             history.eventsOf(EntityKind.SERVICE.persistenceId(id.value())), view, id)
-        .flatMap(LastRolledOut::of)
+        .flatMap(LastGoodRevision::of)
         .map(
             lastGood ->
                 new Version(

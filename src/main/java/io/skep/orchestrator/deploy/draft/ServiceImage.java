@@ -59,7 +59,7 @@ final class ServiceImage {
     this.stack = stack;
     this.declared = service.spec();
     this.current = currentService(view, service).orElse(null);
-    this.declaredName = DeclaredSpec.image(declared);
+    this.declaredName = DeclaredSpec.imageInFile(declared);
     this.name = ImageName.familiar(declaredName);
     this.access = stack.access().apply(service);
     this.policy =
@@ -92,15 +92,19 @@ final class ServiceImage {
 
   /** Returns the name under which a manager has the image: its build tag, if it was just built. */
   private String localName() {
-    String build = stack.hints().build();
+    String build = stack.hints().buildId();
     return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
   }
 
   Optional<Build> localBuild() {
     return builds()
-        .choose(isBuilt() ? stack.hints().builder() : "")
+        .choose(isBuilt() ? stack.hints().builderNode() : "")
         .filter(_ -> PinnedImage.isPinnableName(name) && mayPin())
-        .filter(_ -> isBuilt() || pin().isPresent() || stack.view().has(Default.IMAGE_PINS))
+        .filter(
+            _ ->
+                isBuilt()
+                    || currentPin().isPresent()
+                    || stack.view().hasAdopted(Default.IMAGE_PINS))
         .filter(_ -> isBuilt() || declared.label(ImageTracking.LABEL).isEmpty());
   }
 
@@ -108,14 +112,14 @@ final class ServiceImage {
     return stack.hints().built().contains(declaredName);
   }
 
-  boolean hasSameName() {
+  boolean isNameUnchanged() {
     return current != null && DeclaredSpec.hasImageName(current.spec(), name);
   }
 
   /** Returns the service's current pin, if the image name is unchanged. */
-  Optional<Pin> pin() {
+  Optional<Pin> currentPin() {
     return Optional.ofNullable(current)
-        .filter(_ -> hasSameName())
+        .filter(_ -> isNameUnchanged())
         .map(Service::spec)
         .flatMap(
             spec ->
@@ -130,14 +134,14 @@ final class ServiceImage {
 
   boolean hasDigest() {
     return current != null
-        && hasSameName()
-        && pin().isEmpty()
+        && isNameUnchanged()
+        && currentPin().isEmpty()
         && current.spec().image().contains("@");
   }
 
   /** Whether the service keeps its image while its tag is unchanged, as under Compose. */
   boolean keepsImage() {
-    return stack.options().keptImages().keeps(policy);
+    return stack.options().keptImages().keepsImage(policy);
   }
 
   boolean wantsLatest() {
@@ -148,19 +152,20 @@ final class ServiceImage {
   boolean skipsRegistry() {
     return isBuilt()
         || policy == PullPolicy.NEVER
-        || (pin().isPresent()
+        || (currentPin().isPresent()
             && !wantsLatest()
             && (keepsImage() || stack.hints().buildable().contains(declaredName)));
   }
 
-  String login() {
+  String registryAuth() {
     return stack.options().registryAuth().getOrDefault(declaredName, "");
   }
 
   Optional<RegistryVerdict> clientVerdict() {
-    return stack.options().images().containsKey(declaredName)
+    return stack.options().resolvedImages().containsKey(declaredName)
         ? Optional.of(RegistryVerdict.AVAILABLE)
-        : Optional.ofNullable(stack.hints().refusals().get(declaredName)).map(RegistryVerdict::of);
+        : Optional.ofNullable(stack.hints().registryErrors().get(declaredName))
+            .map(RegistryVerdict::of);
   }
 
   RegistryVerdict registryVerdict() {
@@ -175,7 +180,7 @@ final class ServiceImage {
 
   /** Returns the eligible nodes that lack the image, and that the registry has refused. */
   List<NodeId> refusedNodes() {
-    return builds().nodesWithout(builds().eligible()).stream()
+    return builds().nodesWithout(builds().eligibleNodes()).stream()
         .filter(
             node ->
                 RegistryVerdict.best(responses().filter(response -> response.node().equals(node)))
@@ -192,21 +197,21 @@ final class ServiceImage {
         || PinnedImage.of(name).isPresent()) {
       return false;
     }
-    boolean stays =
-        hasSameName()
+    boolean keepsCurrent =
+        isNameUnchanged()
             && (stack.options().keepDigests() || (hasDigest() && clientVerdict().isEmpty()));
     return isBuilt()
-        || (stack.hints().resolves()
-            && !stays
-            && (skipsRegistry() || !stack.options().images().containsKey(declaredName)));
+        || (stack.hints().resolvesTags()
+            && !keepsCurrent
+            && (skipsRegistry() || !stack.options().resolvedImages().containsKey(declaredName)));
   }
 
   Stream<String> namesToQuery() {
-    return Stream.concat(Stream.of(localName()), pin().stream().map(it -> it.image().tag()));
+    return Stream.concat(Stream.of(localName()), currentPin().stream().map(it -> it.image().tag()));
   }
 
   Stream<NodeId> nodesToQuery() {
-    return Stream.concat(builds().managers(), builds().eligible().stream());
+    return Stream.concat(builds().managers(), builds().eligibleNodes().stream());
   }
 
   /**
@@ -214,33 +219,37 @@ final class ServiceImage {
    * client failed: with the service's stored credentials, their own, or a mirror.
    */
   Optional<StackImages.Lookup> lookup() {
-    boolean isDue =
+    boolean isNeeded =
         clientVerdict()
             .map(
                 verdict ->
                     switch (verdict.kind()) {
                       case UNAUTHORIZED -> true;
                       case UNREACHABLE, UNKNOWN ->
-                          !hasSameName() && localBuild().isEmpty() && !tasks.isEmpty();
+                          !isNameUnchanged() && localBuild().isEmpty() && !tasks.isEmpty();
                       case AVAILABLE, MISSING -> false;
                     })
             .orElse(true);
-    if (!isDue || skipsRegistry() || name.matches("(sha256:)?[0-9a-f]{64}")) {
+    if (!isNeeded || skipsRegistry() || name.matches("(sha256:)?[0-9a-f]{64}")) {
       return Optional.empty();
     }
     List<NodeId> lookupNodes =
-        Stream.of(taskNodes().stream(), builds().eligible().stream(), builds().managers().sorted())
+        Stream.of(
+                taskNodes().stream(),
+                builds().eligibleNodes().stream(),
+                builds().managers().sorted())
             .flatMap(some -> some)
-            .filter(stack.facts().found()::containsKey)
+            .filter(stack.facts().imagesByNode()::containsKey)
             .distinct()
             .limit(MAX_LOOKUP_NODES)
             .toList();
     return Optional.of(
-        new StackImages.Lookup(service(), name, lookupNodes, login(), storedLogin().orElse(null)));
+        new StackImages.Lookup(
+            service(), name, lookupNodes, registryAuth(), storedAuth().orElse(null)));
   }
 
   /** Returns the service's stored, encrypted credentials, if they are for this registry. */
-  Optional<Sealed> storedLogin() {
+  Optional<Sealed> storedAuth() {
     return Optional.ofNullable(current)
         .filter(it -> ImageName.shareRegistry(it.spec().image(), name))
         .map(Service::registryAuth);
@@ -259,7 +268,7 @@ final class ServiceImage {
   }
 
   boolean mayPin() {
-    return access == ImageAccess.PIN && stack.view().allows(Feature.IMAGE_SENDING);
+    return access == ImageAccess.PIN && stack.view().supports(Feature.IMAGE_SENDING);
   }
 
   /**
@@ -269,13 +278,13 @@ final class ServiceImage {
    * containers the service takes over.
    */
   boolean staysUnpinned(Build build) {
-    if (pin().isPresent()) {
+    if (currentPin().isPresent()) {
       return false;
     }
     if (builds().hasOtherPlatform(build)) {
       return true;
     }
-    if (current == null || !hasSameName()) {
+    if (current == null || !isNameUnchanged()) {
       return keepsImage()
           && ((current == null && policy == PullPolicy.TAKEN_OVER)
               || (build.image().pulled() && builds().differsOnSomeNode(build)));
@@ -287,7 +296,7 @@ final class ServiceImage {
                 .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().namedAtMillis());
     boolean isHealthy =
         !last.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !mayUseNewNodes();
-    return (runs(build) && !mayUseNewNodes())
+    return (allTasksRun(build) && !mayUseNewNodes())
         || (!wantsLatest()
             && !isRebuild
             && (isHealthy
@@ -356,22 +365,22 @@ final class ServiceImage {
   }
 
   private boolean hasCurrentPin(Task task) {
-    return PinnedImage.in(task.spec()).equals(pin().map(Pin::image));
+    return PinnedImage.in(task.spec()).equals(currentPin().map(Pin::image));
   }
 
-  boolean runs(Build build) {
+  boolean allTasksRun(Build build) {
     return !tasks.isEmpty() && tasks.stream().allMatch(task -> builds().isRunBy(task, build));
   }
 
   /** Whether scaling up or new constraints may put tasks on nodes without the image. */
   private boolean mayUseNewNodes() {
     return current != null
-        && (mustMove()
+        && (tasksMustMove()
             || declared.replicas().orElse(0L) > Math.max(1, current.spec().replicas().orElse(0L)));
   }
 
   /** Whether the new constraints exclude a node on which a task runs. */
-  boolean mustMove() {
+  boolean tasksMustMove() {
     return !nodes.eligible(declared).containsAll(taskNodes());
   }
 }

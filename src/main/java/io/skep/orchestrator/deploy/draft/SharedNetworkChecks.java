@@ -18,35 +18,41 @@ import java.util.stream.Stream;
 record SharedNetworkChecks(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   void check() {
-    nodes.inventories().found().forEach((node, found) -> check(node, found.links()));
+    nodes.inventories().byNode().forEach((node, found) -> check(node, found.links()));
   }
 
   private void check(NodeId node, List<Link> links) {
-    Set<String> created = new TreeSet<>();
-    checks.draft().changes().networks().forEach(network -> created.add(network.object().name()));
-    Set<String> left = new TreeSet<>();
-    for (ServiceStep step : checks.takesOver() ? checks.changedSteps() : List.<ServiceStep>of()) {
+    Set<String> newNetworks = new TreeSet<>();
+    checks
+        .draft()
+        .changes()
+        .networks()
+        .forEach(network -> newNetworks.add(network.object().name()));
+    Set<String> leftNetworks = new TreeSet<>();
+    for (ServiceStep step :
+        checks.replacesProject() ? checks.createAndUpdateSteps() : List.<ServiceStep>of()) {
       for (NodeContainer old : project.replacedBy(step)) {
         if (old.node().equals(node)) {
-          left.addAll(networksLeft(step, old.container(), links));
+          leftNetworks.addAll(networksLeft(step, old.container(), links));
           checkNamespaces(node, old.container(), links);
         }
       }
     }
-    for (String network : Stream.concat(created.stream(), left.stream()).distinct().toList()) {
+    for (String network :
+        Stream.concat(newNetworks.stream(), leftNetworks.stream()).distinct().toList()) {
       List<Link> others =
           foreignLinks(node, links.stream().filter(it -> it.network().equals(network)));
       String remedy = "declare it with name: %s and external: true".formatted(network);
       if (!others.isEmpty()) {
         findings.refuseOrWarn(
-            checks.isCompose() || checks.takesOver(),
+            checks.usesComposeFormat() || checks.replacesProject(),
             "network " + network,
             "the stack would be cut off from %s, in the engine's network of that name; %s%s"
                 .formatted(
                     describe(node, others),
                     remedy,
-                    checks.isCompose() ? "" : " in a Compose file"));
-      } else if (left.contains(network) && !network.startsWith(projectName() + "_")) {
+                    checks.usesComposeFormat() ? "" : " in a Compose file"));
+      } else if (leftNetworks.contains(network) && !network.startsWith(projectName() + "_")) {
         findings.warn(
             "network " + network,
             "the stack leaves the engine's network of that name; if other projects join that, "
@@ -81,7 +87,7 @@ record SharedNetworkChecks(
     return links
         .filter(
             link ->
-                project.all().stream()
+                project.containers().stream()
                     .noneMatch(
                         it ->
                             it.node().equals(node)
@@ -94,13 +100,14 @@ record SharedNetworkChecks(
   }
 
   private String projectName() {
-    return project.all().getFirst().container().project();
+    return project.containers().getFirst().container().project();
   }
 
   private String describe(NodeId node, List<Link> links) {
-    return (checks.hidden().contains(NodeChecks.Hidden.CONTAINERS)
+    return (checks.hiddenFromAuthor().contains(NodeChecks.Hidden.CONTAINERS)
             ? "other containers"
-            : NodeFacts.summarize(links.stream().map(Link::container).distinct().sorted().toList()))
+            : NodeFacts.joinFirstFew(
+                links.stream().map(Link::container).distinct().sorted().toList()))
         + " on "
         + nodes.name(node);
   }

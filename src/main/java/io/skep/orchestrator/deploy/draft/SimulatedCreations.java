@@ -6,8 +6,8 @@ import io.skep.entity.deployment.StackChanges.NewNetwork;
 import io.skep.entity.deployment.StackChanges.PayloadStep;
 import io.skep.model.DeploymentId;
 import io.skep.model.Meta;
-import io.skep.orchestrator.DeploymentOrder;
-import io.skep.orchestrator.deploy.OrderSimulator;
+import io.skep.orchestrator.DeploymentAction;
+import io.skep.orchestrator.deploy.ActionSimulator;
 import io.skep.orchestrator.deploy.SharedObjectSteps;
 import io.skep.orchestrator.deploy.VolumeSteps;
 import io.skep.state.SwarmView;
@@ -18,30 +18,32 @@ import java.util.function.Consumer;
 
 /** Simulates the creation of a planned deployment's networks, secrets, configs and volumes. */
 record SimulatedCreations(
-    List<NewNetwork> networks, List<PayloadStep> payloads, List<StackChanges.NewVolume> volumes) {
+    List<NewNetwork> networks,
+    List<PayloadStep> secretsAndConfigs,
+    List<StackChanges.NewVolume> volumes) {
   /** Returns the swarm's state with the objects added. Reports each rejection to the consumer. */
-  SwarmView applyTo(SwarmView start, Meta meta, Consumer<String> problem) {
+  SwarmView applyTo(SwarmView start, Meta meta, Consumer<String> onProblem) {
     // Skip label updates (from != null): permissions on existing objects need their current labels.
     StackChanges creations =
         new StackChanges(
             networks,
-            payloads.stream().filter(step -> step.from() == null).toList(),
+            secretsAndConfigs.stream().filter(step -> step.from() == null).toList(),
             List.of(),
             List.of(),
             volumes);
     SwarmView view = start;
-    List<DeploymentOrder> orders =
+    List<DeploymentAction> actions =
         new ArrayList<>(SharedObjectSteps.beforeServices(view, creations, _ -> false));
-    orders.addAll(new VolumeSteps(view, creations).orders());
-    for (DeploymentOrder order : orders) {
-      OrderSimulator.Result result =
-          OrderSimulator.simulate(view, new DeploymentId("draft"), order, meta);
+    actions.addAll(new VolumeSteps(view, creations).createActions());
+    for (DeploymentAction action : actions) {
+      ActionSimulator.Result result =
+          ActionSimulator.simulate(view, new DeploymentId("draft"), action, meta);
       view = result.view();
-      if (Optional.ofNullable(result.refusal())
-              .flatMap(why -> order.onRejection(why, false))
+      if (Optional.ofNullable(result.rejection())
+              .flatMap(why -> action.onRejection(why, false))
               .orElse(null)
           instanceof FailDeployment fail) {
-        problem.accept(fail.failure().reason());
+        onProblem.accept(fail.failure().reason());
       }
     }
     return view;

@@ -39,7 +39,7 @@ import io.skep.model.stack.Dependency;
 import io.skep.model.stack.StackPayload;
 import io.skep.model.stack.StackService;
 import io.skep.model.stack.StackSpec;
-import io.skep.orchestrator.deploy.EndedServices;
+import io.skep.orchestrator.deploy.ExitedServices;
 import io.skep.orchestrator.deploy.JobOutcome;
 import io.skep.state.Deployments;
 import io.skep.state.SlotHistory;
@@ -78,14 +78,18 @@ public final class StackDraft {
 
   /** What planning needs: encryption, new IDs, validation, history, and the request's metadata. */
   public record Context(
-      SecretBox box, Supplier<String> ids, SpecCheck check, PlanningHistory history, Meta meta) {}
+      SecretBox secretBox,
+      Supplier<String> ids,
+      SpecCheck validator,
+      PlanningHistory history,
+      Meta meta) {}
 
   private StackDraft(SwarmView view, StackSpec stack, StackOptions options, Context context) {
     this.view = view;
     this.stack = stack;
     this.options = options;
     this.context = context;
-    this.payloads = new PayloadVersions(view, stack, context.box(), context.ids());
+    this.payloads = new PayloadVersions(view, stack, context.secretBox(), context.ids());
   }
 
   /** Compares the stack with the swarm. Each service's step comes after its dependencies. */
@@ -116,7 +120,7 @@ public final class StackDraft {
         steps.values().stream()
             .map(
                 step ->
-                    isNoOp(step) && !(changesServices && isUnscheduledJob(step))
+                    isNoOp(step) && !(changesServices && isJobWithoutCron(step))
                         ? new ServiceStep(
                             step.id(),
                             step.name(),
@@ -135,7 +139,7 @@ public final class StackDraft {
       declared.warnOfOrphans(stack);
     }
     if (problems.isEmpty()) {
-      new SecondWriters(services, warnings, problems).check(view, stack.name());
+      new SecondWriterCheck(services, warnings, problems).check(view, stack.name());
     }
     StackChanges changes =
         new StackChanges(
@@ -155,7 +159,7 @@ public final class StackDraft {
     Version to = step.to();
     return to != null
             && options.keepsVolumes()
-            && view.allows(Feature.ANONYMOUS_VOLUMES)
+            && view.supports(Feature.ANONYMOUS_VOLUMES)
             && to.spec().label(AnonymousVolumes.LABEL).isEmpty()
         ? step.withSpec(to.spec().withLabel(AnonymousVolumes.LABEL, AnonymousVolumes.KEEP))
         : step;
@@ -262,9 +266,9 @@ public final class StackDraft {
     if (problems.size() > problemsBefore) {
       return Optional.empty();
     }
-    Sealed auth = credentials(service.spec(), current);
+    Sealed auth = registryAuth(service.spec(), current);
     return context
-        .check()
+        .validator()
         .validate(view, sent, id, problem)
         .map(
             spec ->
@@ -293,7 +297,7 @@ public final class StackDraft {
                         service.dependencies(),
                         null,
                         isStuck(id, current)
-                            ? context.history().fallback(view, id, current).orElse(null)
+                            ? context.history().rollbackTarget(view, id, current).orElse(null)
                             : null));
   }
 
@@ -303,19 +307,20 @@ public final class StackDraft {
    */
   private ServiceSpec declaredSpec(
       StackService service, @Nullable ServiceId id, @Nullable Service current) {
-    ServiceSpec earlier = service.legacySpec();
-    if (earlier == null || current == null) {
+    ServiceSpec legacySpec = service.legacySpec();
+    if (legacySpec == null || current == null) {
       return service.spec();
     }
     return context
-        .check()
-        .validate(view, completeSpec(earlier, current, _ -> {}, _ -> {}), id, _ -> {})
+        .validator()
+        .validate(view, completeSpec(legacySpec, current, _ -> {}, _ -> {}), id, _ -> {})
         .map(spec -> DeclaredSpec.withPortOrderOf(current.spec(), spec))
         .map(
             spec ->
-                AutomatedSpecs.updated(current, new UpdateService(spec, current.revision(), null)))
+                AutomatedSpecs.afterUpdate(
+                    current, new UpdateService(spec, current.revision(), null)))
         .filter(spec -> DeclaredSpec.hasSameTasks(current.spec(), spec))
-        .map(_ -> earlier)
+        .map(_ -> legacySpec)
         .orElse(service.spec());
   }
 
@@ -333,7 +338,7 @@ public final class StackDraft {
                 new MountedImages(view, options).pinMounts(declared, currentSpec),
                 currentSpec,
                 options,
-                view.allows(Feature.CONTAINER_OPTIONS),
+                view.supports(Feature.CONTAINER_OPTIONS),
                 warning),
         payloads::named,
         missing ->
@@ -347,48 +352,49 @@ public final class StackDraft {
    */
   private ServiceSpec withForcedUpdate(
       StackService service, ServiceId id, Service current, ServiceSpec spec) {
-    TaskSpec task = DeclaredSpec.task(spec);
+    TaskSpec task = DeclaredSpec.taskTemplate(spec);
     boolean dependencyChanged =
         service.dependencies().stream()
             .filter(Dependency::restart)
             .flatMap(each -> Stream.ofNullable(steps.get(each.service())))
-            .anyMatch(other -> other.specs().map(DeclaredSpec::task).distinct().count() > 1);
+            .anyMatch(
+                other -> other.specs().map(DeclaredSpec::taskTemplate).distinct().count() > 1);
     boolean isSame = task.equals(current.spec().taskTemplate());
     boolean isRetry = isSame && isStuck(id, current);
     boolean isForced = isRetry || (isSame && (dependencyChanged || isDown(id, current)));
-    long count =
+    long forceUpdate =
         isSame && !isForced
             ? task.forceUpdate()
-            : EndedServices.forceUpdateCounter(view, id, task, dependencyChanged)
+            : ExitedServices.forceUpdateCounter(view, id, task, dependencyChanged)
                 .orElse(task.forceUpdate() + (isForced ? 1 : 0));
     // As in Compose, an unchanged container is restarted, not replaced. Otherwise carry over the
     // label of earlier restarts, which the files do not have.
-    Optional<String> restartMark =
+    Optional<String> restartLabel =
         isForced
                 && !isRetry
                 && ComposeService.hasComposeBehaviour(task)
-                && view.allows(Feature.CONTAINER_REUSE)
-            ? Optional.of(Long.toString(count))
+                && view.supports(Feature.CONTAINER_REUSE)
+            ? Optional.of(Long.toString(forceUpdate))
             : current.spec().label(RestartLabel.LABEL);
-    ServiceSpec forced = spec.withTaskTemplate(task.withForceUpdate(count));
+    ServiceSpec forced = spec.withTaskTemplate(task.withForceUpdate(forceUpdate));
     return RestartLabel.dropIfOutdated(
         current.spec(),
-        restartMark.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
+        restartLabel.map(it -> forced.withLabel(RestartLabel.LABEL, it)).orElse(forced));
   }
 
   /** Returns the encrypted auth. Reuses an equal stored one, as a new ciphertext would differ. */
-  private @Nullable Sealed credentials(ServiceSpec declared, @Nullable Service current) {
-    String sent = options.registryAuth().getOrDefault(DeclaredSpec.image(declared), "");
+  private @Nullable Sealed registryAuth(ServiceSpec declared, @Nullable Service current) {
+    String sent = options.registryAuth().getOrDefault(DeclaredSpec.imageInFile(declared), "");
     Sealed stored = current == null ? null : current.registryAuth();
-    return sent.isEmpty() || (stored != null && context.box().decrypt(stored).equals(sent))
+    return sent.isEmpty() || (stored != null && context.secretBox().decrypt(stored).equals(sent))
         ? stored
-        : context.box().seal(sent);
+        : context.secretBox().seal(sent);
   }
 
   static Version currentVersion(SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     return new Version(
-        service.spec(), service.registryAuth(), service.revision(), EndedServices.of(view, id));
+        service.spec(), service.registryAuth(), service.revision(), ExitedServices.of(view, id));
   }
 
   private boolean isOfStack(Service service) {
@@ -427,12 +433,13 @@ public final class StackDraft {
     Service current = view.service(step.id()).map(Versioned::value).orElse(null);
     return to != null
         && current != null
-        && AutomatedSpecs.updated(current, new UpdateService(to.spec(), current.revision(), null))
+        && AutomatedSpecs.afterUpdate(
+                current, new UpdateService(to.spec(), current.revision(), null))
             .equals(current.spec())
         && Objects.equals(to.registryAuth(), current.registryAuth())
         && !isStuck(step.id(), current)
         && !failedLastDeployment(step.id())
-        && (!isUnscheduledJob(step) || JobOutcome.isComplete(view, step.id()));
+        && (!isJobWithoutCron(step) || JobOutcome.isComplete(view, step.id()));
   }
 
   /** Whether this service failed the last deployment and stayed so; a retry must then watch it. */
@@ -450,11 +457,11 @@ public final class StackDraft {
   /** Whether a Compose service has failed or was stopped, and no restart policy will start it. */
   private boolean isDown(ServiceId id, Service service) {
     if (service.runsNoTasks()) {
-      return service.hasUpdateMessage(UpdateStatus.HAD_FAILED);
+      return service.hasUpdateMessage(UpdateStatus.FAILED_BEFORE_ROLLBACK);
     }
     List<Task> tasks =
         SlotHistory.of(view, id, _ -> true).stream().map(slot -> slot.current().task()).toList();
-    return ComposeService.hasComposeBehaviour(DeclaredSpec.task(service.spec()))
+    return ComposeService.hasComposeBehaviour(DeclaredSpec.taskTemplate(service.spec()))
         && !service.spec().runsToCompletion()
         && !tasks.isEmpty()
         && (tasks.stream().anyMatch(task -> task.status().wasStoppedByUser())
@@ -464,7 +471,7 @@ public final class StackDraft {
 
   /** Whether the update is paused, other than because a run-once program has completed. */
   private boolean isStuck(ServiceId id, Service service) {
-    return service.hasPaused()
+    return service.hasPausedUpdate()
         && view.tasksOf(id).stream()
             .map(task -> view.task(task).orElseThrow().value())
             .noneMatch(
@@ -473,7 +480,7 @@ public final class StackDraft {
   }
 
   /** Whether it is a job without a schedule; it runs in each deployment that changes a service. */
-  private static boolean isUnscheduledJob(ServiceStep step) {
-    return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isRequested(spec));
+  private static boolean isJobWithoutCron(ServiceStep step) {
+    return step.specs().allMatch(spec -> spec.runsToCompletion() && !Schedule.isSetOn(spec));
   }
 }

@@ -69,7 +69,7 @@ public record StackImages(
                     new Action(verb, Kind.SERVICE, Immutable.sortedOrEmpty(spec.labels()))))) {
       return ImageAccess.NONE;
     }
-    String repository = ImageName.repository(DeclaredSpec.image(service.spec()));
+    String repository = ImageName.repository(DeclaredSpec.imageInFile(service.spec()));
     return ImageNames.actionsToUse(repository, current).stream().allMatch(rights::allows)
         ? ImageAccess.PIN
         : ImageAccess.QUERY;
@@ -93,7 +93,7 @@ public record StackImages(
     images()
         .filter(image -> !image.skipsRegistry() && image.isRefusedToClient())
         .forEach(
-            image -> image.storedLogin().ifPresent(login -> logins.put(image.declaredName, login)));
+            image -> image.storedAuth().ifPresent(login -> logins.put(image.declaredName, login)));
     return logins;
   }
 
@@ -103,11 +103,11 @@ public record StackImages(
         .filter(ServiceImage::needsDecision);
   }
 
-  public List<String> names() {
+  public List<String> namesToQuery() {
     return images().flatMap(ServiceImage::namesToQuery).distinct().sorted().toList();
   }
 
-  public List<NodeId> nodes() {
+  public List<NodeId> nodesToQuery() {
     return images().flatMap(ServiceImage::nodesToQuery).distinct().sorted().toList();
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The client's options for deploying a stack. Images are named as in the Compose file.
  *
  * @param prune whether to remove services that are not in the files, and old secrets and configs
- * @param images the digests and platforms that registries have reported
+ * @param resolvedImages the digests and platforms that registries have reported
  * @param keepDigests whether a service keeps its digest as long as its image name is unchanged
  * @param registryAuth the credentials by image; a service without any keeps its own
  * @param keepsVolumes whether changed services are to keep their anonymous volumes
@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public record StackOptions(
     boolean prune,
-    Map<String, Resolved> images,
+    Map<String, Resolved> resolvedImages,
     boolean keepDigests,
     Map<String, String> registryAuth,
     boolean keepsVolumes,
@@ -29,12 +29,12 @@ public record StackOptions(
     Map<String, Pin> pins) {
   public StackOptions(
       boolean prune,
-      Map<String, Resolved> images,
+      Map<String, Resolved> resolvedImages,
       boolean keepDigests,
       Map<String, String> registryAuth,
       boolean keepsVolumes,
       KeptImages keptImages) {
-    this(prune, images, keepDigests, registryAuth, keepsVolumes, keptImages, Map.of());
+    this(prune, resolvedImages, keepDigests, registryAuth, keepsVolumes, keptImages, Map.of());
   }
 
   /** An image that nodes have locally, named by its ID, and the platforms on which it runs. */
@@ -42,11 +42,11 @@ public record StackOptions(
 
   StackOptions withPins(Map<String, Pin> chosen) {
     return new StackOptions(
-        prune, images, keepDigests, registryAuth, keepsVolumes, keptImages, chosen);
+        prune, resolvedImages, keepDigests, registryAuth, keepsVolumes, keptImages, chosen);
   }
 
   StackOptions withImages(Map<String, Resolved> more) {
-    Map<String, Resolved> all = new HashMap<>(images);
+    Map<String, Resolved> all = new HashMap<>(resolvedImages);
     all.putAll(more);
     return new StackOptions(prune, all, keepDigests, registryAuth, keepsVolumes, keptImages, pins);
   }
@@ -61,6 +61,6 @@ public record StackOptions(
   /** Omits the credentials. */
   @Override
   public String toString() {
-    return "StackOptions[" + images + "]";
+    return "StackOptions[" + resolvedImages + "]";
   }
 }

@@ -67,7 +67,7 @@ record Storage(String source, String target, boolean writable, boolean autoCreat
   }
 
   /** Returns the storage that a deployment's step starts mounting, or starts writing to. */
-  static List<Storage> newIn(ServiceStep step) {
+  static List<Storage> addedBy(ServiceStep step) {
     ServiceStep.Version from = step.from();
     ServiceStep.Version to = step.to();
     List<Storage> old = from == null ? List.of() : of(from.spec());

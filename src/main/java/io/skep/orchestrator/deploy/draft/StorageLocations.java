@@ -21,14 +21,14 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
       if (step.action() == ServiceStep.Action.REMOVE
           || checks.spec(step).isGlobal()
           || BackupLabels.isBackup(checks.spec(step)) // A backup job finds its data anyway.
-          || VolumeChecks.movesFreely(checks.spec(step))) {
+          || VolumeChecks.mayLeaveData(checks.spec(step))) {
         continue;
       }
       List<ServiceStep> joined = new ArrayList<>(List.of(step));
       for (List<ServiceStep> other : List.copyOf(groups)) {
-        if (checks.isCompose()
+        if (checks.usesComposeFormat()
             && other.stream().anyMatch(each -> shareStorage(each, step))
-            && !Collections.disjoint(eligible(other), eligible(joined))) {
+            && !Collections.disjoint(eligibleNodes(other), eligibleNodes(joined))) {
           groups.remove(other);
           joined.addAll(0, other);
         }
@@ -57,14 +57,14 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
         .filter(
             each ->
                 nodesWith(each).isEmpty()
-                    || !eligible(List.of(step)).stream()
-                        .filter(nodes.inventories().found()::containsKey)
+                    || !eligibleNodes(List.of(step)).stream()
+                        .filter(nodes.inventories().byNode()::containsKey)
                         .allMatch(
                             id -> volume(id, each).filter(Inventory.Volume::remote).isPresent()));
   }
 
   private Optional<Inventory.Volume> volume(NodeId node, Storage storage) {
-    return Optional.ofNullable(nodes.inventories().found().get(node))
+    return Optional.ofNullable(nodes.inventories().byNode().get(node))
         .flatMap(it -> it.volume(storage.source()));
   }
 
@@ -73,14 +73,14 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
   }
 
   String describeLocations(List<Storage> found) {
-    return NodeFacts.summarize(
+    return NodeFacts.joinFirstFew(
         found.stream()
             .map(it -> it.describe() + " is on " + nodes.names(nodesWith(it)))
             .distinct()
             .toList());
   }
 
-  Set<NodeId> eligible(List<ServiceStep> group) {
+  Set<NodeId> eligibleNodes(List<ServiceStep> group) {
     Set<NodeId> all = new TreeSet<>(nodes.view().nodes().keySet());
     group.forEach(step -> all.retainAll(nodes.eligible(checks.spec(step))));
     return all;

@@ -15,7 +15,7 @@ import io.skep.model.spec.AnonymousVolumes;
 import io.skep.model.spec.PayloadSpec;
 import io.skep.model.spec.Schedule;
 import io.skep.model.spec.ServiceSpec;
-import io.skep.orchestrator.deploy.EndedServices;
+import io.skep.orchestrator.deploy.ExitedServices;
 import io.skep.orchestrator.deploy.Reversal;
 import io.skep.orchestrator.deploy.SharedObjectSteps;
 import io.skep.orchestrator.deploy.VolumeSteps;
@@ -34,14 +34,14 @@ import java.util.function.Supplier;
 public final class UndoDraft {
   private final SwarmView view;
   private final Supplier<String> ids;
-  private final Successors successors;
+  private final ReferenceRepair references;
   private final List<String> warnings = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   private UndoDraft(SwarmView view, StackDraft.Context context) {
     this.view = view;
     this.ids = context.ids();
-    this.successors = new Successors(view, context.history(), ids);
+    this.references = new ReferenceRepair(view, context.history(), ids);
   }
 
   /** Plans the inverse of the applied changes against the current swarm state. */
@@ -69,14 +69,14 @@ public final class UndoDraft {
     new VolumeSteps(view, applied)
         .existingNames()
         .forEach(name -> undo.warnings.add("volume " + name + " stays; an undo deletes no data"));
-    new SecondWriters(services, undo.warnings, undo.problems).check(view, spec.stack());
+    new SecondWriterCheck(services, undo.warnings, undo.problems).check(view, spec.stack());
     StackChanges changes =
         new StackChanges(
-                undo.successors.networks(),
+                undo.references.networks(),
                 reverse.payloads().stream()
                     .filter(
                         step ->
-                            SharedObjectSteps.payload(view, step.object())
+                            SharedObjectSteps.findPayload(view, step.object())
                                 .filter(stored -> stored.spec().equals(step.from()))
                                 .isPresent())
                     .toList(),
@@ -93,7 +93,7 @@ public final class UndoDraft {
   private boolean shouldRemove(SharedObject object) {
     return !view.isGone(object.persistenceId())
         && !VolumeSteps.isDriverSecret(view, object)
-        && SharedObjectSteps.payload(view, object)
+        && SharedObjectSteps.findPayload(view, object)
             .map(stored -> stored.spec().labels())
             .filter(labels -> labels.containsKey(PayloadSpec.VERSION_OF_LABEL))
             .isEmpty();
@@ -114,7 +114,7 @@ public final class UndoDraft {
                   : planRevert(step, id, current);
         };
     return planned
-        .map(this::withSuccessors)
+        .map(this::withRepairedRefs)
         .orElseGet(
             () ->
                 new ServiceStep(
@@ -169,7 +169,7 @@ public final class UndoDraft {
             merged.spec(),
             merged.registryAuth(),
             merged.revision(),
-            EndedServices.afterRevert(view, step, id)); // whether it stays exited
+            ExitedServices.afterRevert(view, step, id)); // whether it stays exited
     if (target.spec().equals(current.spec())) {
       return Optional.empty();
     }
@@ -186,13 +186,13 @@ public final class UndoDraft {
             null));
   }
 
-  private ServiceStep withSuccessors(ServiceStep step) {
+  private ServiceStep withRepairedRefs(ServiceStep step) {
     Version to = step.to();
     if (to == null) {
       return step;
     }
     ServiceSpec spec =
-        successors.repair(
+        references.repair(
             to.spec(),
             missing ->
                 refuse(

@@ -43,14 +43,15 @@ record VolumeChecks(
       for (String volume : localVolumes(step.from())) {
         List<ServiceStep> takers =
             steps.stream()
-                .filter(other -> ExclusiveResources.passedStorage(step, other).contains(volume))
+                .filter(other -> ExclusiveResources.handedOverStorage(step, other).contains(volume))
                 .toList();
         takers.forEach(taker -> checkHandover(volume, step, taker));
         if (takers.isEmpty() && !localVolumes(step.to()).contains(volume)) {
           Set<NodeId> nodes = nodesWith(step.name(), volume);
           warnings.add(
               "%s leaves the volume %s behind%s; it is not deleted"
-                  .formatted(step.name(), volume, nodes.isEmpty() ? "" : " on " + names(nodes)));
+                  .formatted(
+                      step.name(), volume, nodes.isEmpty() ? "" : " on " + hostnames(nodes)));
         }
       }
     }
@@ -73,15 +74,16 @@ record VolumeChecks(
     steps.stream()
         .filter(ServiceStep::changesService)
         .flatMap(step -> Stream.ofNullable(step.to()))
-        .forEach(to -> warnings.addAll(DataRisks.warnings(view, to.spec())));
+        .forEach(to -> warnings.addAll(DataRisks.planWarnings(view, to.spec())));
   }
 
   /** Warns if a volume's mount path changes, because the program may look at the old path. */
   private void checkMountPaths(ServiceStep step) {
     for (String volume :
         localVolumes(step.from()).stream().filter(localVolumes(step.to())::contains).toList()) {
-      Set<String> newTargets = SecondWriters.mountTargets(requireNonNull(step.to()).spec(), volume);
-      SecondWriters.mountTargets(requireNonNull(step.from()).spec(), volume).stream()
+      Set<String> newTargets =
+          SecondWriterCheck.mountTargets(requireNonNull(step.to()).spec(), volume);
+      SecondWriterCheck.mountTargets(requireNonNull(step.from()).spec(), volume).stream()
           .filter(target -> !newTargets.contains(target))
           .sorted()
           .forEach(
@@ -101,8 +103,8 @@ record VolumeChecks(
     if (to != null
         && to.spec().label(CanaryPolicy.LABEL).isPresent()
         && AnonymousVolumes.areKept(to.spec().labels())
-        && !movesFreely(to.spec())
-        && homes(step.name(), AnonymousVolumes.SOURCE).findAny().isPresent()) {
+        && !mayLeaveData(to.spec())
+        && homes(step.name(), AnonymousVolumes.PLACEHOLDER).findAny().isPresent()) {
       problems.add(
           "%s: a canary and an old task would both write to its anonymous volumes; label it %s=discard if each task may start with empty ones"
               .formatted(step.name(), AnonymousVolumes.LABEL));
@@ -119,7 +121,7 @@ record VolumeChecks(
 
   /** Only warns, even for another node, because a host path may be on a shared file system. */
   private void checkPathHandover(ServiceStep giver, ServiceStep taker) {
-    for (String path : ExclusiveResources.passedStorage(giver, taker)) {
+    for (String path : ExclusiveResources.handedOverStorage(giver, taker)) {
       if (path.startsWith("/")) {
         Set<NodeId> nodes =
             view.tasksOf(giver.id()).stream()
@@ -128,14 +130,14 @@ record VolumeChecks(
                 .flatMap(task -> Stream.ofNullable(task.nodeId()))
                 .collect(Collectors.toSet());
         boolean stays =
-            nodes.isEmpty() || nodes.containsAll(eligible(requireNonNull(taker.to()).spec()));
+            nodes.isEmpty() || nodes.containsAll(eligibleNodes(requireNonNull(taker.to()).spec()));
         warnings.add(
             "%s takes the host path %s over from %s, whose tasks stop first%s"
                 .formatted(
                     taker.name(),
                     path,
                     giver.name(),
-                    stays ? "" : "; it may start on another node than " + names(nodes)));
+                    stays ? "" : "; it may start on another node than " + hostnames(nodes)));
       }
     }
   }
@@ -161,7 +163,7 @@ record VolumeChecks(
                     .flatMap(view::service)
                     .filter(
                         it ->
-                            LocalVolumes.writable(DeclaredSpec.task(it.value().spec()))
+                            LocalVolumes.writable(DeclaredSpec.taskTemplate(it.value().spec()))
                                 .contains(volume))
                     .isEmpty())
         .ifPresent(last -> checkFindsData(volume, last, taker));
@@ -175,14 +177,14 @@ record VolumeChecks(
     ServiceSpec spec = requireNonNull(taker.to()).spec();
     Set<NodeId> nodes = nodesWith(giver, volume);
     if (nodes.isEmpty()
-        || movesFreely(spec)
-        || nodes.containsAll(eligible(spec))
+        || mayLeaveData(spec)
+        || nodes.containsAll(eligibleNodes(spec))
         || nodes.equals(nodesWith(taker.name(), volume))) {
       return true;
     }
     problems.add(
         "%s: it takes the volume %s over from %s, but may start without the data; constrain it to %s, or label it %s=freely"
-            .formatted(taker.name(), volume, giver, names(nodes), DataPolicy.LABEL));
+            .formatted(taker.name(), volume, giver, hostnames(nodes), DataPolicy.LABEL));
     return false;
   }
 
@@ -215,8 +217,8 @@ record VolumeChecks(
         specsMounting(volume).stream()
             .filter(
                 spec ->
-                    LocalVolumes.writable(DeclaredSpec.task(spec)).contains(volume)
-                        && !movesFreely(spec))
+                    LocalVolumes.writable(DeclaredSpec.taskTemplate(spec)).contains(volume)
+                        && !mayLeaveData(spec))
             .toList();
     for (int i = 0; i < writers.size(); i++) {
       ServiceSpec one = writers.get(i);
@@ -257,17 +259,17 @@ record VolumeChecks(
     Collection<String> hosts = DataHosts.of(spec).values();
     NodeFacts nodes = new NodeFacts(view, Inventories.NONE);
     return hosts.size() < Math.max(1, spec.replicas().orElse(1L))
-        ? eligible(spec).stream()
+        ? eligibleNodes(spec).stream()
         : hosts.stream().flatMap(host -> nodes.named(host).stream());
   }
 
   private static List<?> program(ServiceSpec spec) {
-    ContainerSpec container = requireNonNull(DeclaredSpec.task(spec).containerSpec());
+    ContainerSpec container = requireNonNull(DeclaredSpec.taskTemplate(spec).containerSpec());
     return Arrays.asList(container.image(), container.command(), container.args(), container.env());
   }
 
-  static boolean movesFreely(ServiceSpec spec) {
-    return DataPolicy.of(spec) instanceof DataPolicy.Freely;
+  static boolean mayLeaveData(ServiceSpec spec) {
+    return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely;
   }
 
   private Set<NodeId> nodesWith(String service, String volume) {
@@ -286,17 +288,19 @@ record VolumeChecks(
                     .isEmpty());
   }
 
-  private Set<NodeId> eligible(ServiceSpec spec) {
+  private Set<NodeId> eligibleNodes(ServiceSpec spec) {
     return view.nodes().entrySet().stream()
         .filter(
             node ->
-                Eligibility.meets(
-                    node.getKey(), node.getValue().value(), DeclaredSpec.task(spec).placement()))
+                Eligibility.meetsConstraints(
+                    node.getKey(),
+                    node.getValue().value(),
+                    DeclaredSpec.taskTemplate(spec).placement()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
-  private String names(Set<NodeId> nodes) {
+  private String hostnames(Set<NodeId> nodes) {
     return nodes.stream()
         .map(
             id ->
@@ -309,6 +313,8 @@ record VolumeChecks(
   }
 
   private static List<String> localVolumes(ServiceStep.@Nullable Version version) {
-    return version == null ? List.of() : LocalVolumes.writable(DeclaredSpec.task(version.spec()));
+    return version == null
+        ? List.of()
+        : LocalVolumes.writable(DeclaredSpec.taskTemplate(version.spec()));
   }
 }

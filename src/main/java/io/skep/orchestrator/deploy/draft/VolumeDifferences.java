@@ -19,28 +19,33 @@ final class VolumeDifferences {
   /** Lists options and labels without their values, which may be confidential. */
   static List<String> between(VolumeSpec current, VolumeSpec desired) {
     VolumeDifferences all = new VolumeDifferences();
-    ClusterVolumeSpec one = current.clusterVolumeSpec();
-    ClusterVolumeSpec other = desired.clusterVolumeSpec();
+    ClusterVolumeSpec currentSpec = current.clusterVolumeSpec();
+    ClusterVolumeSpec desiredSpec = desired.clusterVolumeSpec();
     if (!CsiInfo.sameDriver(current.driver(), desired.driver())) {
       all.compareValue("driver", current.driver(), desired.driver());
     }
     all.compareKeys("driver_opts.", current.driverOpts(), desired.driverOpts());
     all.compareKeys("labels.", current.labels(), desired.labels());
     all.compareValue(
-        "group", Objects.toString(one.group(), "unset"), Objects.toString(other.group(), "unset"));
+        "group",
+        Objects.toString(currentSpec.group(), "unset"),
+        Objects.toString(desiredSpec.group(), "unset"));
     all.compareValue("scope", current.mode().scope(), desired.mode().scope());
     all.compareValue("sharing", current.mode().sharing(), desired.mode().sharing());
     all.compareValue(
-        "required_bytes", capacity(one).requiredBytes(), capacity(other).requiredBytes());
-    all.compareValue("limit_bytes", capacity(one).limitBytes(), capacity(other).limitBytes());
-    all.compareValue("availability", one.availability(), other.availability());
+        "required_bytes",
+        capacity(currentSpec).requiredBytes(),
+        capacity(desiredSpec).requiredBytes());
+    all.compareValue(
+        "limit_bytes", capacity(currentSpec).limitBytes(), capacity(desiredSpec).limitBytes());
+    all.compareValue("availability", currentSpec.availability(), desiredSpec.availability());
     if (!Objects.equals(current.mode().mountVolume(), desired.mode().mountVolume())) {
       all.found.add("mount_volume");
     }
-    if (!topology(one).equals(topology(other))) {
+    if (!topology(currentSpec).equals(topology(desiredSpec))) {
       all.found.add("accessibility_requirements");
     }
-    all.compareKeys("secrets.", secrets(one), secrets(other));
+    all.compareKeys("secrets.", secrets(currentSpec), secrets(desiredSpec));
     return all.found;
   }
 

@@ -3,7 +3,7 @@ package io.skep.agent.network.datapath;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.agent.engine.HostParameters;
+import io.skep.agent.engine.HostSysctls;
 import io.skep.testbed.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public final class BareHost implements AutoCloseable {
     Path own = Files.readSymbolicLink(Path.of("/proc/self/ns/net"));
     process = new ProcessBuilder("unshare", "--net", "cat").start();
     await().until(() -> !Files.readSymbolicLink(file()).equals(own));
-    record = call(HostParameters::savedValuesFile);
+    record = call(HostSysctls::savedValuesFile);
     Files.deleteIfExists(record); // An earlier namespace may have had the same number.
     run(
         """

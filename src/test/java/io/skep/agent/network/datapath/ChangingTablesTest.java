@@ -50,7 +50,7 @@ final class ChangingTablesTest {
           var to = new Destinations(false, here ? tasks : none, here ? none : tasks, none);
           Ruleset.Builder table = new Ruleset.Builder();
           new MeshDnatRules(table, _ -> true).publish(port, List.of(to), false);
-          return table.build(Mesh.TABLE, MeshBaseChains.SETS_AND_MAPS, hook);
+          return table.build(RoutingMesh.TABLE, MeshBaseChains.SETS_AND_MAPS, hook);
         });
   }
 

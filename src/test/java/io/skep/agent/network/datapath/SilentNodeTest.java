@@ -38,7 +38,8 @@ final class SilentNodeTest {
 
   private String behindPort() {
     NetworkState state = swarm.state();
-    Mesh mesh = new Mesh(new Endpoints(state), state.nodes().get("n1"), Map.of(), port -> true);
+    RoutingMesh mesh =
+        new RoutingMesh(new Endpoints(state), state.nodes().get("n1"), Map.of(), port -> true);
     return mesh.table(NodeLayout.NONE, 4789).chains().get("all_tcp_80").getFirst();
   }
 
@@ -79,9 +80,9 @@ final class SilentNodeTest {
     ConnectionTargets silent = ConnectionTargets.NONE.next(new Endpoints(swarm.state()), List.of());
     ConnectionTargets heard = silent.next(new Endpoints(swarm.heard(3).state()), List.of());
 
-    assertThat(silent.staleSince(heard, Set.of(NetworkEngine.MESH)).values())
+    assertThat(silent.staleSince(heard, Set.of(NetworkEngine.MESH_NETWORK_ID)).values())
         .hasSize(2)
         .containsOnly(ConnectionTargets.FlushScope.UDP_AND_UNANSWERED);
-    assertThat(heard.staleSince(silent, Set.of(NetworkEngine.MESH))).isEmpty();
+    assertThat(heard.staleSince(silent, Set.of(NetworkEngine.MESH_NETWORK_ID))).isEmpty();
   }
 }

@@ -85,7 +85,7 @@ final class FirewallCheckTest {
     String rules = OPEN_FOR_CONTAINERS + "ip saddr 198.51.100.7 ct status dnat accept";
     FirewallResults results = check(dropping("forward", rules));
     assertThat(results.findings(COMMANDS)).isEmpty();
-    assertThat(results.restricted()).contains("8080/tcp");
+    assertThat(results.restrictedPorts()).contains("8080/tcp");
   }
 
   /** The real probes of a restricted port do not count, so a list of banned clients hid faults. */
@@ -95,7 +95,7 @@ final class FirewallCheckTest {
     FirewallResults results = check(dropping("forward", banned));
 
     assertThat(results.findings(COMMANDS)).isEmpty();
-    assertThat(results.restricted()).isEmpty();
+    assertThat(results.restrictedPorts()).isEmpty();
   }
 
   @Test

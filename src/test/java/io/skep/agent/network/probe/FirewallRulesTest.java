@@ -52,7 +52,7 @@ final class FirewallRulesTest {
 
   private static Firewall named(String place) {
     return Firewall.parse(TABLES).stream()
-        .filter(each -> each.source().equals(place))
+        .filter(each -> each.tableOrProgram().equals(place))
         .findFirst()
         .orElseThrow();
   }
@@ -60,7 +60,7 @@ final class FirewallRulesTest {
   @Test
   void eachFirewallIsReadOnceAndWithoutWhatACopyCannotHold() {
     assertThat(Firewall.parse(TABLES))
-        .extracting(Firewall::source)
+        .extracting(Firewall::tableOrProgram)
         .containsExactly("inet wall", "iptables-nft");
     assertThat(named("inet wall").rules()).contains("iifname \"eth1\"").doesNotContain("owner");
     assertThat(named("iptables-nft").rules())
@@ -72,7 +72,7 @@ final class FirewallRulesTest {
   @Test
   void aTableOfIptablesWithAnOperatorsOwnChainIsReadWithNft() {
     assertThat(Firewall.parse(TABLES.replace("chain FORWARD", "chain forward")))
-        .extracting(Firewall::source)
+        .extracting(Firewall::tableOrProgram)
         .containsExactly("ip filter", "inet wall");
   }
 
@@ -88,7 +88,7 @@ final class FirewallRulesTest {
   @Test
   void onlyWhatTheNodeCarriesIsProbed() {
     assertThat(PROBES).extracting(FirewallProbe::kind).contains(TrafficKind.values());
-    assertThat(PROBES).noneMatch(probe -> probe.target().device().equals("skepmesh"));
+    assertThat(PROBES).noneMatch(probe -> probe.dnatTarget().device().equals("skepmesh"));
     HostDevices bare = new HostDevices(ProbedNode.DEVICES.all().subList(0, 1), "eth0");
     assertThat(
             FirewallProbePlan.of(bare, ProbedNode.state(), ProbedNode.SELF, List.of(), List.of()))
@@ -103,7 +103,7 @@ final class FirewallRulesTest {
   }
 
   private static List<FirewallProbe> blockedIfOnly(Predicate<FirewallProbe> passes) {
-    List<FirewallProbe> mesh = of(TrafficKind.MESH, TrafficKind.MESH_ARRIVING);
+    List<FirewallProbe> mesh = of(TrafficKind.MESH_FROM_CLIENT, TrafficKind.MESH_FROM_NODE);
     return FirewallProbePlan.blocked(
         mesh, mesh.stream().filter(passes).collect(Collectors.toSet()));
   }
@@ -111,8 +111,8 @@ final class FirewallRulesTest {
   @Test
   void aPortThatSomeClientsReachIsNotBlocked() {
     assertThat(blockedIfOnly(probe -> probe.from().address().equals("10.9.0.2"))).isEmpty();
-    assertThat(blockedIfOnly(probe -> probe.kind() == TrafficKind.MESH))
-        .isEqualTo(of(TrafficKind.MESH_ARRIVING));
+    assertThat(blockedIfOnly(probe -> probe.kind() == TrafficKind.MESH_FROM_CLIENT))
+        .isEqualTo(of(TrafficKind.MESH_FROM_NODE));
     assertThat(blockedIfOnly(probe -> !probe.to().isIpv6()))
         .isNotEmpty()
         .allMatch(probe -> probe.to().isIpv6());
@@ -120,16 +120,18 @@ final class FirewallRulesTest {
 
   @Test
   void commandsAreInTheSyntaxOfTheirFirewall() {
-    assertThat(COMMANDS.suggested(named("inet wall"), of(TrafficKind.OVERLAY)))
+    assertThat(COMMANDS.suggestedCommands(named("inet wall"), of(TrafficKind.OVERLAY)))
         .containsExactly(
             "nft 'insert rule inet wall through iifname \"ov*\" oifname \"ov*\" accept'");
     assertThat(
-            COMMANDS.suggested(
+            COMMANDS.suggestedCommands(
                 named("iptables-nft"), of(TrafficKind.OVERLAY, TrafficKind.UNDERLAY)))
         .containsExactly(
             "iptables-nft -I INPUT -s 10.9.0.2 -p udp --dport 4789 -j ACCEPT",
             "iptables-nft -I DOCKER-USER -i ov+ -o ov+ -j ACCEPT");
-    assertThat(COMMANDS.suggested(new Firewall(Kind.UFW, "iptables-nft", ""), of(TrafficKind.MESH)))
+    assertThat(
+            COMMANDS.suggestedCommands(
+                new Firewall(Kind.UFW, "iptables-nft", ""), of(TrafficKind.MESH_FROM_CLIENT)))
         .containsExactly(
             "ufw route prepend allow out on docker_gwbridge to any port 80 proto tcp",
             "ufw route prepend allow out on vxm",
@@ -138,7 +140,7 @@ final class FirewallRulesTest {
         new Firewall(Kind.FIREWALLD, "inet firewalld", "iifname \"eth0\" goto filter_IN_work");
     String rule =
         "--zone=work --add-rich-rule='rule family=ipv4 source address=10.9.0.2 port port=4789 protocol=udp accept'";
-    assertThat(COMMANDS.suggested(firewalld, of(TrafficKind.UNDERLAY)))
+    assertThat(COMMANDS.suggestedCommands(firewalld, of(TrafficKind.UNDERLAY)))
         .containsExactly("firewall-cmd " + rule, "firewall-cmd --permanent " + rule);
   }
 

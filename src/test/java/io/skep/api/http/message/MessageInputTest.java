@@ -98,7 +98,7 @@ final class MessageInputTest {
     Bytes.Collected hello = new Bytes.Collected();
     input.copyBody(new BodyFraming.Length(5), hello);
     Bytes.Collected rest = new Bytes.Collected();
-    input.copyRest(rest);
+    input.copyUntilEnd(rest);
     assertThat(hello.text()).isEqualTo("hello");
     assertThat(rest.text()).isEqualTo(" world");
   }

@@ -145,7 +145,7 @@ public final class MessageTarget implements FuzzTarget {
 
   private static int left(MessageInput input) throws IOException {
     int[] left = {0};
-    input.copyRest(piece -> left[0] += piece.remaining());
+    input.copyUntilEnd(piece -> left[0] += piece.remaining());
     return left[0];
   }
 

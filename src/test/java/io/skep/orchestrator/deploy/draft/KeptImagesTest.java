@@ -32,7 +32,7 @@ final class KeptImagesTest {
     ServiceSpec declared =
         ComposeStack.of("s", new YAMLMapper().readTree(body)).spec().services().getFirst().spec();
     Map<String, StackOptions.Resolved> images =
-        Map.of(DeclaredSpec.image(declared), new StackOptions.Resolved(digest, List.of()));
+        Map.of(DeclaredSpec.imageInFile(declared), new StackOptions.Resolved(digest, List.of()));
     StackOptions options = new StackOptions(false, images, false, Map.of(), true, rule);
     warnings.clear();
     present = rule.complete(declared, present, options, hasOptions, warnings::add);
@@ -67,7 +67,7 @@ final class KeptImagesTest {
   @Test
   void anImageThatWasAskedForStaysUntilTheTagChanges() throws IOException {
     deploy(USUAL, DATA, "one");
-    assertThat(warnings).singleElement().matches(KeptImages::isKeptNote);
+    assertThat(warnings).singleElement().matches(KeptImages::isImageKeptWarning);
     ServiceSpec updated = deploy(UPDATE, DATA, "two");
     assertThat(updated.image()).isEqualTo("db:latest@two");
     assertThat(deploy(USUAL, DATA, "three")).isEqualTo(updated);
