@@ -1,6 +1,7 @@
 package io.skep.cli.compose;
 
 import io.skep.cli.client.ProjectFiles;
+import io.skep.cli.tools.ProcessContext;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

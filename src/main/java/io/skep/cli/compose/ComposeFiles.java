@@ -1,6 +1,7 @@
 package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.build.ImageBuilder;
 
 /**
  * The result of reading a stack's Compose files.

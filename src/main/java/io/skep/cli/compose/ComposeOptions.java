@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ProjectContext;
 import io.skep.cli.client.SwarmContext;
+import io.skep.cli.tools.ProcessContext;
 import io.skep.compose.FileFormat;
 import io.skep.model.display.PlainText;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.skep.cli.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skep.cli.tools.ProcessContext;
 import io.skep.external.files.Directories;
 import io.skep.external.files.TextFile;
 import java.io.IOException;

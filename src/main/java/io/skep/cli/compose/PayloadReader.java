@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.tools.ProcessContext;
 import io.skep.compose.PayloadFile;
 import io.skep.model.spec.validation.PayloadSpecs;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.skep.cli.compose;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.tools.ProcessContext;
+import io.skep.cli.tools.ToolOutput;
 import io.skep.external.files.TextFile;
 import io.skep.external.registry.DockerConfig;
 import io.skep.model.json.PlainJson;

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.skep.cli.tools.ProcessContext;
+import io.skep.cli.tools.ToolOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -20,7 +20,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Parses YAML into JSON trees. Resolves aliases, and keeps dates, times and yes/no as strings. */
-final class YamlTree {
+public final class YamlTree {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int MAX_DEPTH = 60;
 
@@ -28,7 +28,7 @@ final class YamlTree {
   private int nodesLeft = 2_000_000;
   private boolean mergeTags;
 
-  YamlTree(String text) throws IOException {
+  public YamlTree(String text) throws IOException {
     LoaderOptions options = new LoaderOptions();
     options.setMaxAliasesForCollections(Integer.MAX_VALUE);
     options.setCodePointLimit(Integer.MAX_VALUE);
@@ -45,7 +45,7 @@ final class YamlTree {
     return documents;
   }
 
-  ObjectNode mapping() throws IOException {
+  public ObjectNode mapping() throws IOException {
     if (documents.size() == 1 && documents.getFirst() instanceof ObjectNode mapping) {
       return mapping;
     }

@@ -2,6 +2,7 @@ package io.skep.cli.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.build.StackBuild;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.Background;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.skep.cli.tools.ProcessContext;
 import io.skep.compose.ComposeStack;
 import io.skep.model.stack.StackSpec;
 import io.skep.testbed.ComposeTools;

@@ -1,4 +1,4 @@
-package io.skep.cli.deploy;
+package io.skep.cli.build;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -7,7 +7,6 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerEnvironment;
-import io.skep.cli.compose.ImageBuilder;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.image.BuildTag;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
  * built under a temporary {@link BuildTag}, by which the plan finds it. It gets its regular name
  * only once its deployment has started, so that nobody else deploys a failed or declined build.
  */
-final class StackBuild implements AutoCloseable {
+public final class StackBuild implements AutoCloseable {
   /** A build tag this old was left behind by a command that was killed. */
   private static final Duration MAX_TAG_AGE = Duration.ofDays(2);
 
@@ -45,14 +44,14 @@ final class StackBuild implements AutoCloseable {
   /** Images whose regular name was set early, for managers that do not support build tags. */
   private final Set<String> namedEarly = new TreeSet<>();
 
-  StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
+  public StackBuild(ApiClientOptions api, boolean isDryRun, Consumer<String> warn) {
     this.isDryRun = isDryRun;
     this.api = api;
     this.warn = warn;
   }
 
   /** Builds the images, and adds the node and build ID to {@code hints}, for the deploy request. */
-  void run(ImageBuilder builder, ObjectNode hints) {
+  public void run(ImageBuilder builder, ObjectNode hints) {
     boolean supportsBuildTags;
     try (ApiClient client = api.connect()) {
       requireBuildPermission(client);
@@ -93,7 +92,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Fails if a name that was set early no longer points to this command's build. */
-  synchronized void requireTagsUnchanged() {
+  public synchronized void requireTagsUnchanged() {
     try (ApiClient client = api.connect()) {
       for (String image : namedEarly) {
         if (!hasOwnBuild(client, image)) {
@@ -106,7 +105,7 @@ final class StackBuild implements AutoCloseable {
   }
 
   /** Gives the builds their regular names for good, unless this is a dry run. */
-  synchronized void tagImages() {
+  public synchronized void tagImages() {
     if (isDryRun) {
       return;
     }

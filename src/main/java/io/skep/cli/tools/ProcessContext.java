@@ -1,4 +1,4 @@
-package io.skep.cli.compose;
+package io.skep.cli.tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** This command's working directory, environment and input; runs other programs with them. */
-record ProcessContext(Path directory, Map<String, String> variables, InputStream input) {
-  static final String INSTALL_COMPOSE_HINT =
+public record ProcessContext(Path directory, Map<String, String> variables, InputStream input) {
+  public static final String INSTALL_COMPOSE_HINT =
       "install Docker Compose 2 or later, such as Docker's package docker-compose-plugin";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
-  static ProcessContext current() {
+  public static ProcessContext current() {
     Path physical = Path.of("").toAbsolutePath();
     Path directory;
     try {
@@ -37,19 +37,19 @@ record ProcessContext(Path directory, Map<String, String> variables, InputStream
     return new ProcessContext(directory, System.getenv(), System.in);
   }
 
-  String variable(String name) {
+  public String variable(String name) {
     return variables.getOrDefault(name, "");
   }
 
-  Path resolve(String file) {
+  public Path resolve(String file) {
     return directory.resolve(file).normalize();
   }
 
-  ProcessContext withDirectory(Path other) {
+  public ProcessContext withDirectory(Path other) {
     return new ProcessContext(other, variables, input);
   }
 
-  Optional<String> findOnPath(String program) {
+  public Optional<String> findOnPath(String program) {
     return Stream.of(variable("PATH").split(File.pathSeparator))
         .filter(entry -> !entry.isEmpty())
         .map(entry -> resolve(entry).resolve(program))
@@ -59,14 +59,14 @@ record ProcessContext(Path directory, Map<String, String> variables, InputStream
   }
 
   /** Returns a variable's raw bytes, which Java would otherwise decode by the locale. */
-  byte[] variableBytes(String name) throws IOException {
+  public byte[] variableBytes(String name) throws IOException {
     return isAscii(variable(name)) || !name.matches("\\w+")
         ? variable(name).getBytes(UTF_8)
         : run(List.of("/bin/sh", "-c", "printf %s \"${" + name + "}\""), "").bytes();
   }
 
   /** Runs a program with extra variables, whose names must be valid shell identifiers. */
-  ToolOutput runWith(Map<String, String> extra, List<String> command) throws IOException {
+  public ToolOutput runWith(Map<String, String> extra, List<String> command) throws IOException {
     Map<String, String> all = new HashMap<>(variables);
     StringBuilder script = new StringBuilder();
     extra.forEach(
@@ -86,11 +86,11 @@ record ProcessContext(Path directory, Map<String, String> variables, InputStream
             script + "exec \"$@\"\n");
   }
 
-  static String shellQuoted(String word) {
+  public static String shellQuoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  ToolOutput run(List<String> command, String stdin) throws IOException {
+  public ToolOutput run(List<String> command, String stdin) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().keySet().removeIf(name -> !variables.containsKey(name));
     for (Map.Entry<String, String> variable : variables.entrySet()) {

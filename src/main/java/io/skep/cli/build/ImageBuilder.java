@@ -1,8 +1,9 @@
-package io.skep.cli.compose;
+package io.skep.cli.build;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
+import io.skep.cli.tools.ProcessContext;
 import io.skep.external.files.Directories;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.BuildTag;
@@ -32,7 +33,7 @@ public final class ImageBuilder {
   /** The variables of {@code .env} that the shell does not set. */
   private final Map<String, String> envFileVariables;
 
-  ImageBuilder(
+  public ImageBuilder(
       Builds builds,
       String project,
       ProcessContext shell,

@@ -1,4 +1,4 @@
-package io.skep.cli.compose;
+package io.skep.cli.build;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

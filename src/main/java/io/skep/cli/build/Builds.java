@@ -1,4 +1,4 @@
-package io.skep.cli.compose;
+package io.skep.cli.build;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * The services that have {@code build}, extracted into a separate Compose model (the files as a
  * JSON tree) with absolute paths. As in any model, {@code $$} stands for a dollar sign.
  */
-final class Builds {
+public final class Builds {
   private final ObjectNode buildModel;
   private final Set<String> generatedNames = new TreeSet<>();
 
@@ -25,7 +25,7 @@ final class Builds {
    * Extracts the builds, and modifies the given model: generates missing image names, and removes
    * the secrets that only builds use, so that they do not reach the swarm.
    */
-  Builds(ObjectNode model, String project, Path directory) {
+  public Builds(ObjectNode model, String project, Path directory) {
     buildModel = model.objectNode();
     ObjectNode services = buildModel.putObject("services");
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
@@ -85,7 +85,7 @@ final class Builds {
   }
 
   /** Copies the {@code build} sections from Compose's model; the Docker CLI drops some keys. */
-  static void copyBuildSections(JsonNode composeModel, ObjectNode model) {
+  public static void copyBuildSections(JsonNode composeModel, ObjectNode model) {
     composeModel
         .path("services")
         .forEachEntry(

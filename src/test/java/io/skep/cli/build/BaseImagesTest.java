@@ -1,4 +1,4 @@
-package io.skep.cli.compose;
+package io.skep.cli.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.skep.cli.compose;
+package io.skep.cli.tools;
 
 import io.skep.external.process.Subprocess;
 import java.util.List;
@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The exit status and output of the Docker CLI, Compose or a credential helper. */
-record ToolOutput(Subprocess.Result result) {
+public record ToolOutput(Subprocess.Result result) {
   private static final Pattern LOG_LINE =
       Pattern.compile("time=\"[^\"]*\" level=(\\w+) msg=\"(.*)\"");
 
-  boolean succeeded() {
+  public boolean succeeded() {
     return result.status() == 0;
   }
 
@@ -19,12 +19,12 @@ record ToolOutput(Subprocess.Result result) {
     return result.stdout();
   }
 
-  String text() {
+  public String text() {
     return result.stdoutText();
   }
 
   /** Returns the lines of standard error, without the logger's time and quotes. */
-  List<String> messages() {
+  public List<String> messages() {
     return result
         .stderr()
         .lines()
@@ -33,7 +33,7 @@ record ToolOutput(Subprocess.Result result) {
         .toList();
   }
 
-  String failure() {
+  public String failure() {
     String stderr =
         result
             .stderr()

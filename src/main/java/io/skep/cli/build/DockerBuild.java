@@ -1,6 +1,7 @@
-package io.skep.cli.compose;
+package io.skep.cli.build;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.skep.cli.tools.ProcessContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
