@@ -92,9 +92,9 @@ final class ComposeMeaningTest {
       textBlock =
           """
       networks: {default: {ipv4_address: 10.1.0.2}} | ipam: {config: [{subnet: 10.1.0.0/24}]} | FIXED_ADDRESS
-      init: true | ipam: {config: [{subnet: 10.1.0.0/24, gateway: 10.1.0.1}]} | GATEWAY
-      network_mode: host, volumes: [{type: bind, source: /run/docker.sock, target: /s}] | name: n | HOST_PROXY
-      labels: {traefik.enable: 'true'} | name: n | PROXY_NODE
+      init: true | ipam: {config: [{subnet: 10.1.0.0/24, gateway: 10.1.0.1}]} | GATEWAY_NOT_ON_HOST
+      network_mode: host, volumes: [{type: bind, source: /run/docker.sock, target: /s}] | name: n | PROXY_IN_HOST_NETWORK
+      labels: {traefik.enable: 'true'} | name: n | TRAEFIK_ON_SEVERAL_NODES
       cap_add: [net_admin] | name: n | DEFAULT_ROUTE
       privileged: true | name: n | DEFAULT_ROUTE
       privileged: true | internal: true |
