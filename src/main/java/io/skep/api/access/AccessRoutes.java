@@ -36,15 +36,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** {@code /skep/v1/access}: shows and changes the access policy (roles, grants, credentials). */
-public final class AccessRoutes {
+public record AccessRoutes(ManagerGate gate) {
   private static final String PATH = "/skep/v1/access";
   private static final long MAX_TTL_SECONDS = Duration.ofDays(3650).toSeconds();
-
-  private final ManagerGate gate;
-
-  public AccessRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
 
   /** Adds the routes that the leader answers. */
   public void addWriteRoutes(Router.Builder routes) {

@@ -30,13 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** {@code GET /skep/v1/diff}: the differences in the swarm's state between two points in time. */
-public final class DiffRoutes {
-  private final ManagerGate gate;
-
-  public DiffRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
-
+public record DiffRoutes(ManagerGate gate) {
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/diff", LimitedReads.filteredRead(gate, this::diff));
   }

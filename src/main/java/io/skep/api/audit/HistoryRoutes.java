@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** {@code GET /skep/v1/history/{kind}/{id}}: what happened to one object, the newest 500 events. */
-public final class HistoryRoutes {
+public record HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
   private static final int MAX_EVENTS = 500;
 
   private static final List<EntityKind> KINDS =
@@ -47,14 +47,6 @@ public final class HistoryRoutes {
           EntityKind.SUBSCRIPTION,
           EntityKind.DEPLOYMENT,
           EntityKind.SWARM);
-
-  private final ManagerGate gate;
-  private final Executor diskExecutor;
-
-  public HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
-    this.gate = gate;
-    this.diskExecutor = diskExecutor;
-  }
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get(

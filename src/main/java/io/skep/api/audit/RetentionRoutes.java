@@ -11,13 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** {@code GET /skep/v1/retention}: the horizon, the log index from which history is complete. */
-public final class RetentionRoutes {
-  private final ManagerGate gate;
-
-  public RetentionRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
-
+public record RetentionRoutes(ManagerGate gate) {
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/retention", gate.consistentRead(this::show));
   }

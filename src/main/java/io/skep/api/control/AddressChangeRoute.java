@@ -32,7 +32,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The routes by which nodes report that the address of their host has changed. */
-public final class AddressChangeRoute {
+public record AddressChangeRoute(
+    LocalManager manager,
+    SwarmState self,
+    HostVerifier hostVerifier,
+    InstantSource clock,
+    IdSource ids) {
   public static final String ADDRESS_PATH = "/control/v1/address";
 
   /** A dry run of {@link #ADDRESS_PATH}: fails in the same cases, but changes nothing. */
@@ -75,25 +80,6 @@ public final class AddressChangeRoute {
   /** Decides whether the host that calls from an IP address may act as a node. */
   public interface HostVerifier {
     CompletionStage<SessionHolders.Outcome> verify(NodeId node, String remoteAddress);
-  }
-
-  private final LocalManager manager;
-  private final SwarmState self;
-  private final HostVerifier hostVerifier;
-  private final InstantSource clock;
-  private final IdSource ids;
-
-  public AddressChangeRoute(
-      LocalManager manager,
-      SwarmState self,
-      HostVerifier hostVerifier,
-      InstantSource clock,
-      IdSource ids) {
-    this.manager = manager;
-    this.self = self;
-    this.hostVerifier = hostVerifier;
-    this.clock = clock;
-    this.ids = ids;
   }
 
   public ControlRoutes routes() {

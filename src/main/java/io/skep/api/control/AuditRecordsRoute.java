@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route by which nodes send the audit records of their API requests to the leader. */
-public final class AuditRecordsRoute {
+public record AuditRecordsRoute(LocalManager manager, InstantSource clock) {
   public static final String PATH = "/control/v1/records";
 
   /** The status until an upgrade enables these records; older managers also respond with 404. */
@@ -28,14 +28,6 @@ public final class AuditRecordsRoute {
 
   /** The response: the number of records that were committed to the event log. */
   public record Written(int records) {}
-
-  private final LocalManager manager;
-  private final InstantSource clock;
-
-  public AuditRecordsRoute(LocalManager manager, InstantSource clock) {
-    this.manager = manager;
-    this.clock = clock;
-  }
 
   public ControlRoutes routes() {
     return ControlRoutes.none().with("POST", PATH, Access.MEMBER, this::write);

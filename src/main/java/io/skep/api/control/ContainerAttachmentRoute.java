@@ -35,7 +35,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The routes by which nodes connect standalone (non-task) containers to swarm networks. */
-public final class ContainerAttachmentRoute {
+public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock, IdSource ids) {
   public static final String ATTACH_PATH = "/control/v1/attach";
   public static final String DETACH_PATH = "/control/v1/detach";
   public static final String OBSERVE_PATH = "/control/v1/observe";
@@ -66,16 +66,6 @@ public final class ContainerAttachmentRoute {
   public record Observed(boolean done) {}
 
   public record Detached(boolean done) {}
-
-  private final LocalManager manager;
-  private final InstantSource clock;
-  private final IdSource ids;
-
-  public ContainerAttachmentRoute(LocalManager manager, InstantSource clock, IdSource ids) {
-    this.manager = manager;
-    this.clock = clock;
-    this.ids = ids;
-  }
 
   public ControlRoutes routes() {
     return ControlRoutes.none()

@@ -12,18 +12,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route by which a new node asks the leader to check its connectivity to all other nodes. */
-public final class NetworkCheckRoute {
+public record NetworkCheckRoute(LocalManager manager, NetworkCheck check) {
   public static final String PATH = "/control/v1/network-check";
 
   private static final int SERVICE_UNAVAILABLE = 503;
-
-  private final LocalManager manager;
-  private final NetworkCheck check;
-
-  public NetworkCheckRoute(LocalManager manager, NetworkCheck check) {
-    this.manager = manager;
-    this.check = check;
-  }
 
   public ControlRoutes routes() {
     return ControlRoutes.none().with("GET", PATH, Access.MEMBER, this::check);

@@ -30,16 +30,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Lists, shows and cancels deployments (rollouts of a stack). */
-public final class DeploymentRoutes {
+public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
   private static final String PATH = "/skep/v1/deployments";
-
-  private final ManagerGate gate;
-  private final Executor diskExecutor;
-
-  public DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
-    this.gate = gate;
-    this.diskExecutor = diskExecutor;
-  }
 
   public Router.Builder addTo(Router.Builder routes) {
     new OutputRoutes(gate, diskExecutor).addTo(routes, PATH + "/{id}/output", this::failedService);

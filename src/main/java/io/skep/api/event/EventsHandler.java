@@ -29,21 +29,11 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /events}: merges the events of the Docker Engine and of the swarm into one stream. The
  * request goes to the engine first, so that invalid requests get the engine's error message.
  */
-public final class EventsHandler implements Handler {
-
+public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock clock)
+    implements Handler {
   private static final ByteString NEWLINE = ByteString.fromString("\n");
   private static final int MAX_EVENT_BYTES = 4 << 20;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-  private final EngineProxy engineProxy;
-  private final SwarmEvents swarm;
-  private final Clock clock;
-
-  public EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock clock) {
-    this.engineProxy = engineProxy;
-    this.swarm = swarm;
-    this.clock = clock;
-  }
 
   private record TimedLine(ByteString bytes, long timeNano) {}
 

@@ -42,15 +42,7 @@ import org.jspecify.annotations.Nullable;
  * at that time; for a waiting task, the current state is used. A {@link Verdict} is the scheduler's
  * evaluation of one node, and the "horizon" is where the complete history begins.
  */
-public final class ExplainRoutes {
-  private final ManagerGate gate;
-  private final Executor diskExecutor;
-
-  public ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
-    this.gate = gate;
-    this.diskExecutor = diskExecutor;
-  }
-
+public record ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/tasks/{id}/explain", gate.consistentRead(this::explain));
   }

@@ -23,14 +23,8 @@ import java.util.function.Supplier;
  * between nodes, {@code GET /skep/v1/networks/trace} follows one connection step by step, and
  * {@code GET /skep/v1/networks/{id}/explain} lists who uses a network's addresses.
  */
-public final class NetworkCheckRoutes {
+public record NetworkCheckRoutes(ManagerGate gate) {
   private static final String PREFIX = "/skep/v1/networks/";
-
-  private final ManagerGate gate;
-
-  public NetworkCheckRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
 
   public void addTo(Router.Builder routes) {
     // These two query the nodes, and only the leader has sessions with the nodes.

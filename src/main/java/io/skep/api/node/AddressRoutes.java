@@ -17,16 +17,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /skep/v1/address}: changes this node's addresses or its list of managers. */
-public final class AddressRoutes {
+public record AddressRoutes(SwarmLifecycle lifecycle) {
   private static final String PATH = "/skep/v1/address";
   private static final int MAX_MANAGERS = 16;
   private static final int MAX_ADDRESS_LENGTH = 260;
-
-  private final SwarmLifecycle lifecycle;
-
-  public AddressRoutes(SwarmLifecycle lifecycle) {
-    this.lifecycle = lifecycle;
-  }
 
   public void addTo(Router.Builder routes) {
     routes.post(PATH, this::changeAddresses);

@@ -27,20 +27,12 @@ import java.util.function.BiFunction;
  * {@code GET} and {@code DELETE /skep/v1/services/{id}/output}: shows or deletes the last log lines
  * that the leader has saved from a service's failed tasks.
  */
-public final class OutputRoutes {
+public record OutputRoutes(ManagerGate gate, Executor blockingExecutor) {
   private static final String PATH = "/skep/v1/services/{id}/output";
   private static final int UNAVAILABLE = 503;
 
-  private final ManagerGate gate;
-  private final Executor blockingExecutor;
-
   private interface Operation {
     ObjectNode apply(FailedTaskOutput output, SwarmView view, ServiceId service);
-  }
-
-  public OutputRoutes(ManagerGate gate, Executor blockingExecutor) {
-    this.gate = gate;
-    this.blockingExecutor = blockingExecutor;
   }
 
   public Router.Builder addTo(Router.Builder routes) {

@@ -52,18 +52,8 @@ import java.util.stream.Stream;
  * swarm's state after an event; its horizon is the point before which events are pruned or
  * archived.
  */
-public final class RevisionRoutes {
+public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor diskExecutor) {
   private static final int GONE = 410;
-
-  private final ManagerGate gate;
-  private final Idempotency idempotency;
-  private final Executor diskExecutor;
-
-  public RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor diskExecutor) {
-    this.gate = gate;
-    this.idempotency = idempotency;
-    this.diskExecutor = diskExecutor;
-  }
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes

@@ -36,15 +36,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Promotes canaries (an update's first tasks) of a service or stack, so the update continues. */
-public final class PromotionRoutes {
+public record PromotionRoutes(ManagerGate gate) {
   /** The body field in which access control maps service IDs to the revisions it authorized. */
   public static final String AUTHORIZED_REVISIONS_FIELD = "judged";
-
-  private final ManagerGate gate;
-
-  public PromotionRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
 
   public void addTo(Router.Builder routes) {
     routes.post("/skep/v1/services/{id}/promote", handler(PromotionRoutes::promoteService));

@@ -33,15 +33,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** {@code POST /skep/v1/rebalance}: moves tasks to spread them evenly over the nodes. */
-public final class RebalanceRoutes {
+public record RebalanceRoutes(ManagerGate gate) {
   /** The body field in which access control lists the services that may be rebalanced, by ID. */
   public static final String ALLOWED_SERVICES_FIELD = "among";
-
-  private final ManagerGate gate;
-
-  public RebalanceRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
 
   public void addTo(Router.Builder routes) {
     routes.post(

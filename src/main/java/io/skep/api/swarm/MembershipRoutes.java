@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The routes with which this daemon creates, joins, leaves or unlocks a swarm. They are never
  * forwarded to another manager.
  */
-public final class MembershipRoutes {
+public record MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
   private static final String LAST_MANAGER_MESSAGE =
       "You are attempting to leave the swarm on a node that is participating as a manager."
           + " Removing the last manager erases all current state of the swarm. Use `--force` to"
@@ -45,14 +45,6 @@ public final class MembershipRoutes {
           + " message.";
 
   private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
-
-  private final SwarmLifecycle lifecycle;
-  private final ManagerGate gate;
-
-  public MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
-    this.lifecycle = lifecycle;
-    this.gate = gate;
-  }
 
   public void addTo(Router.Builder routes) {
     routes

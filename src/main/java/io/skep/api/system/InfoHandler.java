@@ -10,16 +10,7 @@ import io.skep.api.proxy.EngineProxy;
 import java.util.concurrent.CompletionStage;
 
 /** {@code GET /info}: Docker Engine's response, with Skep's swarm in place of its own. */
-final class InfoHandler implements Handler {
-
-  private final EngineProxy engineProxy;
-  private final SwarmInfo swarm;
-
-  InfoHandler(EngineProxy engineProxy, SwarmInfo swarm) {
-    this.engineProxy = engineProxy;
-    this.swarm = swarm;
-  }
-
+record InfoHandler(EngineProxy engineProxy, SwarmInfo swarm) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return engineProxy

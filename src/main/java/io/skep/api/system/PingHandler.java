@@ -19,16 +19,7 @@ import java.util.concurrent.CompletionStage;
  * <p>After a start, it waits until the Skep daemon knows whether it is in a swarm. Test suites that
  * restart a daemon take the first successful ping as the sign that the node is back.
  */
-final class PingHandler implements Handler {
-
-  private final EngineProxy engineProxy;
-  private final SwarmInfo swarm;
-
-  PingHandler(EngineProxy engineProxy, SwarmInfo swarm) {
-    this.engineProxy = engineProxy;
-    this.swarm = swarm;
-  }
-
+record PingHandler(EngineProxy engineProxy, SwarmInfo swarm) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return swarm

@@ -18,16 +18,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Clients need this for version negotiation, so it also works without an engine: the swarm can
  * still be managed then.
  */
-final class VersionHandler implements Handler {
-
-  private final EngineProxy engineProxy;
-  private final String skepVersion;
-
-  VersionHandler(EngineProxy engineProxy, String skepVersion) {
-    this.engineProxy = engineProxy;
-    this.skepVersion = skepVersion;
-  }
-
+record VersionHandler(EngineProxy engineProxy, String skepVersion) implements Handler {
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return engineProxy

@@ -35,13 +35,7 @@ import java.util.concurrent.CompletionStage;
  * {@code GET /skep/v1/undo?request=ID} or {@code ?stack=NAME}: returns the requests that would undo
  * earlier ones. The client sends them itself, so they are authorized and logged as usual.
  */
-public final class UndoRoutes {
-  private final ManagerGate gate;
-
-  public UndoRoutes(ManagerGate gate) {
-    this.gate = gate;
-  }
-
+public record UndoRoutes(ManagerGate gate) {
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get("/skep/v1/undo", gate.consistentRead(this::plan));
   }

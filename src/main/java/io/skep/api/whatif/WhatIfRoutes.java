@@ -22,15 +22,7 @@ import java.util.concurrent.Executor;
  * <p>The response is a stream of server-sent events: progress, then the report or an error. The
  * simulation stops when the client disconnects.
  */
-public final class WhatIfRoutes {
-  private final ManagerGate gate;
-  private final Executor diskReadExecutor;
-
-  public WhatIfRoutes(ManagerGate gate, Executor diskReadExecutor) {
-    this.gate = gate;
-    this.diskReadExecutor = diskReadExecutor;
-  }
-
+public record WhatIfRoutes(ManagerGate gate, Executor diskReadExecutor) {
   public Router.Builder addTo(Router.Builder routes) {
     return routes.post("/skep/v1/what-if", gate.onThisNode(this::simulate));
   }
