@@ -42,7 +42,6 @@ public final class Credentials {
   private final KeyStoreFile keyStore;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final LiveKeyManager keys = new LiveKeyManager(this::currentState, this::byAlias);
-
   private final Set<NodeId> blockedNodes = ConcurrentHashMap.newKeySet();
 
   private volatile CredentialVersions states;

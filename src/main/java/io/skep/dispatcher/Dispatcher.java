@@ -68,7 +68,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration MIN_CHECK_INTERVAL = Duration.ofMillis(250);
 

@@ -53,7 +53,6 @@ final class NetworkScopes {
 
   private IdMultimap nodesByNetwork = IdMultimap.EMPTY;
   private IdMultimap tasksByService = IdMultimap.EMPTY;
-
   private IdMultimap networksByNode = IdMultimap.EMPTY;
   private IdMultimap tasksByNode = IdMultimap.EMPTY;
   private PSet<String> publishedServices = HashTreePSet.empty();

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class EventSourcedEntity<C, E, S>
     extends EventSourcedBehavior<EntityMessage<C>, Recorded<E>, S> {
   private final Decider<C, E, S> decider;
-
   private final @Nullable StateSource<C, S> stateSource;
 
   /** Null until recovery has completed, and always for an entity that replays its events. */

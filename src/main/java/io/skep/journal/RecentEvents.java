@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /** A bounded cache of the latest events, so that each is decoded only once for all subscribers. */
 public final class RecentEvents {
   private static final int MAX_EVENTS = 2_048;
-
   private static final long MAX_BYTES = 16 << 20;
 
   private final int[] sizes = new int[MAX_EVENTS];

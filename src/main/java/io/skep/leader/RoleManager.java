@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(RoleManager.class);
-
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The interval while all is consistent; only a safeguard, because changes trigger a check. */

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Gossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
-
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(7);
 
   private final ScheduledExecutorService executor =

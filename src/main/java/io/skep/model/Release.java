@@ -19,9 +19,7 @@ public record Release(String version, int format) {
   public static final Release V0_1 = new Release("0.1.0", 1);
 
   public static final Release V0_2 = new Release("0.2.0", 2);
-
   public static final Release V0_3 = new Release("0.3.0", 3);
-
   public static final Release V0_4 = new Release("0.4.0", 4);
 
   /** The running release. Its version comes from the Maven build. */

@@ -24,7 +24,6 @@ public final class JournalLocation {
   public static final String RAFT = "raft";
 
   private static final String CASSANDRA_PREFIX = "cassandra, keyspace ";
-
   private static final Logger LOG = LoggerFactory.getLogger(JournalLocation.class);
 
   private JournalLocation() {}

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlServer {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
-
   private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
   private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
   private static final int BACKLOG = 1024;

@@ -18,7 +18,6 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 public final class JoinRoutes {
   public static final String CA_PATH = "/control/v1/ca";
-
   public static final String JOIN_PATH = "/control/v1/join";
 
   static final String REJOIN_PATH = "/control/v1/rejoin";

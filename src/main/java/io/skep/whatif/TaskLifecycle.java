@@ -33,7 +33,6 @@ final class TaskLifecycle {
   }
 
   private final Map<Phase, List<Span>> spans = new EnumMap<>(Phase.class);
-
   private final Map<TaskState, Instant> desired = new EnumMap<>(TaskState.class);
   private @Nullable Instant created;
   private @Nullable Instant scheduled;

@@ -19,9 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public abstract sealed class AesGcm implements AutoCloseable {
   public static final int KEY_BYTES = 32;
-
   public static final int TAG_BYTES = 16;
-
   public static final int MAX_MESSAGE_BYTES = Libcrypto.MAX_BYTES_PER_CALL;
 
   private final ByteBuffer nonce = ByteBuffer.allocate(12);

@@ -27,7 +27,6 @@ final class NetworkedContainerReader {
   private final Map<String, String> swarmIds = new HashMap<>();
 
   private final Set<String> localInternalNetworks = new HashSet<>();
-
   private final Set<String> overlays = new HashSet<>();
 
   /** Gateway addresses at which containers in overlays from Skep 0.2.0 reach this node's DNS. */

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostIpv6 {
   private static final Logger LOG = LoggerFactory.getLogger(HostIpv6.class);
-
   private static final String CONF_DIR = "/proc/sys/net/ipv6/conf/";
   private static final String FORWARDING = "forwarding";
 

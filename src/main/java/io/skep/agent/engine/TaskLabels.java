@@ -10,9 +10,7 @@ import java.util.TreeMap;
 /** The labels of task containers, including Docker Swarm's, and of networks that a node creates. */
 public final class TaskLabels {
   public static final String NODE_ID = "com.docker.swarm.node.id";
-
   public static final String SERVICE_ID = "com.docker.swarm.service.id";
-
   public static final String SERVICE_NAME = "com.docker.swarm.service.name";
 
   /** Marks a task's container; its value is empty. */

@@ -40,7 +40,6 @@ final class HostVolumes {
   static final String ORIGINAL_LABEL = "io.skep.move.volume";
 
   private static final String DATA_DIRECTORY = "_data";
-
   private static final int MAX_VOLUMES = 1_000;
   private static final Duration ENGINE_TIMEOUT = Duration.ofMinutes(1);
 

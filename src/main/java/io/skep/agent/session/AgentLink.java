@@ -74,7 +74,6 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final JitteredBackoff backoff;
   private final TimerScheduler<Message> timers;
   private final KnownManagers known;
-
   private final StandbySessions standby = new StandbySessions();
   private Frame.Pace pace = Frame.Pace.NORMAL;
   private boolean wantsStandby;

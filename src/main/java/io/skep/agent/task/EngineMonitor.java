@@ -96,7 +96,6 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   private @Nullable NodeDescription description;
   private boolean connected;
   private int pendingDescribes;
-
   private @Nullable NodeCondition condition;
 
   /** The networks to keep while the removal of the others is incomplete; otherwise null. */

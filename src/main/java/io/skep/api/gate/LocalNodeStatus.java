@@ -23,7 +23,6 @@ public record LocalNodeStatus(
       "This manager has not read the events of its swarm yet";
 
   public static final String ALREADY_IN_SWARM_ERROR = ManagerGate.ALREADY_IN_SWARM;
-
   public static final String NOT_IN_SWARM_ERROR = ManagerGate.NOT_IN_SWARM;
 
   public static LocalNodeStatus of(NodeId node, String address) {

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class ApiServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
-
   private static final int SHUTDOWN_GRACE_SECONDS = 2;
 
   /** How long a client may keep a connection open without authenticating. */

@@ -20,9 +20,7 @@ import org.slf4j.LoggerFactory;
 final class Listener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
-
   private static final int BACKLOG = 1024;
-
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final ServerSocketChannel channel;

@@ -30,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 public record ImageQueries(ActiveSwarm swarm, Principal principal) {
   private static final String IMAGES_PATH = InternalRequest.PATH_PREFIX + "images";
   private static final String TRANSFERS_PATH = InternalRequest.PATH_PREFIX + "image-transfers";
-
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(20);
 
   public record NodeQuery(NodeId node, AgentQuestion question) {}

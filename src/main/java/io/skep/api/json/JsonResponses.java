@@ -16,7 +16,6 @@ public final class JsonResponses {
   private static final int MAX_BUFFERED_OBJECTS = 20_000;
 
   private static final long MAX_BUFFERED_BYTES = 8 << 20;
-
   private static final long CHUNK_BYTES = 128 << 10;
 
   private JsonResponses() {}

@@ -44,7 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogStream implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(LogStream.class);
-
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   private record PendingReader(TaskId id, Task task, LogOptions options) {}

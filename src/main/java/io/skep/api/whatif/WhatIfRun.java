@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 final class WhatIfRun {
   private static final Logger LOG = LoggerFactory.getLogger(WhatIfRun.class);
   private static final Semaphore RUN_PERMIT = new Semaphore(1);
-
   private static final long PROGRESS_INTERVAL_MILLIS = 500;
   private static final JsonMapper JSON =
       JsonMapper.builder()

@@ -20,7 +20,6 @@ import java.util.Optional;
  */
 public record CloudEvents(String source, List<Branch> branches) {
   public static final String EVENT_MEDIA_TYPE = "application/cloudevents+json";
-
   public static final String BATCH_MEDIA_TYPE = "application/cloudevents-batch+json";
 
   private static final String SOURCE_PREFIX = "/skep/swarms/";

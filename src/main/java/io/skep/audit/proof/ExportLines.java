@@ -39,7 +39,6 @@ public final class ExportLines {
   static final String EVENT_PREFIX = "{\"event\":";
   static final String PAYLOAD_PREFIX = ",\"payload\":\"";
   static final String PAYLOAD_SUFFIX = "\"}";
-
   static final String EMPTIED_SUFFIX = ",\"emptied\":true}";
 
   /** The checkpoint's first extra line: announces signed lists of the emptied events. */

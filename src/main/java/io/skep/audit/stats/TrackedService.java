@@ -23,7 +23,6 @@ final class TrackedService {
   private boolean isHidden;
   private boolean removed;
   private boolean updating;
-
   private long running;
   private long finished; // completed tasks that are not to be restarted
   private long expected; // the desired number of tasks if the service is global

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 final class TrailWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
   private static final int PAGE_SIZE = 64;
-
   private static final long INITIAL_BACKOFF_MILLIS = 1_000;
   private static final int MAX_BACKOFF_DOUBLINGS = 6;
 

@@ -46,7 +46,6 @@ public final class LogCommand implements Callable<Integer> {
   private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-
   private static final int MAX_TAIL = 10_000;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();

@@ -60,7 +60,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SwarmManager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmManager.class);
-
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** How long a response waits for the view to catch up with the leader. */

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeGossip implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeGossip.class);
-
   private static final Duration REGISTRATION_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_REPORTED_MISSING = 4 * GossipCells.MAX_CELL_WORKERS;

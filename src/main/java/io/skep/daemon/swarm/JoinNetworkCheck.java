@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinNetworkCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JoinNetworkCheck.class);
-
   private static final int MAX_ATTEMPTS = 30;
   private static final int MAX_INCOMPLETE_RESULTS = 3;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);

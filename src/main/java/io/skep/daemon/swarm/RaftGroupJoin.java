@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftGroupJoin {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroupJoin.class);
-
   private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(2);
 

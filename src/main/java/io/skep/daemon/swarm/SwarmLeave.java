@@ -41,7 +41,6 @@ final class SwarmLeave {
   private static final long ENGINE_CHECK_DELAY_SECONDS = 5;
 
   private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(1);
-
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLeave.class);
 
   private SwarmLeave() {}

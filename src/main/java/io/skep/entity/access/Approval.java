@@ -28,7 +28,6 @@ public record Approval(
     String endedBy,
     String reason) {
   static final Duration PENDING_TIMEOUT = Duration.ofDays(1);
-
   static final Duration APPROVED_TIMEOUT = Duration.ofHours(1);
 
   public enum State {

@@ -42,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 record ImageDistributor(NodeJob job, NodeClient nodes) {
   private static final Principal PRINCIPAL = Principal.system("image-sender");
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
-
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /** A pull request is repeated after this time, because a restarting daemon loses it. */

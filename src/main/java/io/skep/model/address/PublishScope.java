@@ -11,11 +11,8 @@ import java.util.stream.Collectors;
 /** The node addresses on which a port is published, as a list of CIDR blocks. */
 public record PublishScope(List<String> cidrs) {
   public static final String ALL_IPV4 = "0.0.0.0/0";
-
   public static final String ALL_IPV6 = "::/0";
-
   public static final PublishScope ANY = new PublishScope(List.of(ALL_IPV4, ALL_IPV6));
-
   public static final PublishScope NONE = new PublishScope(List.of());
 
   private static final Pattern BLOCK =

@@ -24,7 +24,6 @@ public final class AnonymousVolumes {
   public static final String PLACEHOLDER = "(anonymous)";
 
   public static final String KEEP = "keep";
-
   public static final String DISCARD = "discard";
 
   private static final Pattern ENTRY =

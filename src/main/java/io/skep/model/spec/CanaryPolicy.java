@@ -21,7 +21,6 @@ public record CanaryPolicy(
   public static final String LABEL = "io.skep.canary";
 
   public static final String PROMOTE_AFTER_LABEL = "io.skep.canary.promote-after";
-
   public static final String DEADLINE_LABEL = "io.skep.canary.deadline";
 
   private static final long MAX_CANARIES = 1_000;

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
   public static final String LABEL = "io.skep.devices";
-
   public static final DeviceLabel NONE = new DeviceLabel(List.of(), List.of());
 
   private static final Pattern CDI_NAME =

@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
  */
 public final class Leases {
   public static final Duration LEASE_DURATION = Duration.ofSeconds(30);
-
   public static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(5);
 
   private final Map<TaskId, Long> renewedAtNanos = new HashMap<>();

@@ -30,7 +30,6 @@ final class ClosedPorts implements AutoCloseable {
   private static final MethodHandle RECVFROM =
       function("recvfrom", LONG, INT, POINTER, LONG, INT, POINTER, POINTER);
   private static final MethodHandle CLOSE = function("close", INT, INT);
-
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
   private static final int SOCK_RAW_CLOEXEC = 3 | 0x80000;

@@ -29,7 +29,6 @@ public record TaskProbe(long nonce, List<String> tasks) {
   // The message types, in bytes 4 to 7. Bytes 4 to 6 stay 0, because VXLAN has its VNI there.
   private static final int REQUEST = 1;
   private static final int RESPONSE = 2;
-
   private static final int HEADER_BYTES = 16;
 
   public enum Liveness {

@@ -31,7 +31,6 @@ public final class UdpTaskProber implements TaskProber {
   static final int MAX_SENT_PER_POLL = 64;
 
   private static final int MAX_READ_PER_POLL = 1024;
-
   private static final long INTERVAL_NANOS = Duration.ofMillis(450).toNanos();
 
   /** How long a reply stays valid. A kernel reports a closed port only once a second. */

@@ -19,7 +19,6 @@ public sealed interface SecretAnswer {
    */
   record Failure(String reason) implements SecretAnswer {
     public static final Failure MISSING = new Failure("is not installed on the leader");
-
     public static final Failure DISABLED = new Failure("is disabled on the leader");
 
     /** Returns the error for creating a secret with this driver, worded as in Docker Swarm. */

@@ -36,7 +36,6 @@ public final class PeerConnections {
 
   private final RaftServer server;
   private final Set<RaftPeerId> pendingPings = ConcurrentHashMap.newKeySet();
-
   private final LeaderConnections incoming;
   private Object lastState = "";
   private long changedAt;

@@ -21,7 +21,6 @@ import java.util.zip.CRC32;
  */
 final class ViewCodeVersion {
   private static final String CLASS_FILE_PATTERN = "io/skep/(model|entity|state)/.*\\.class";
-
   private static final String CURRENT = compute();
 
   private ViewCodeVersion() {}

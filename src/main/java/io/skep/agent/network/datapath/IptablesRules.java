@@ -15,9 +15,7 @@ final class IptablesRules {
   private static final String ACCEPT_OVERLAY = " -m comment --comment skep-overlay -j ACCEPT";
 
   private static final String TUNNEL_COMMENT = "--comment skep-tunnel";
-
   private static final String DNS_COMMENT = "--comment skep-names";
-
   private static final String LINK_LOCAL_COMMENT = "--comment skep-nodes";
 
   private IptablesRules() {}

@@ -34,7 +34,6 @@ public final class MeshAddresses {
   public static final Address ADDRESS_RANGE = Address.of("169.254.64.0/18");
 
   static final Address BLOCK6 = Address.of("fd53:6b65:7000::/64");
-
   static final Address TUNNEL_BLOCK = Address.of("169.254.128.0/17");
 
   /** The exclusive upper bound of node numbers. */

@@ -14,7 +14,6 @@ import java.util.Optional;
 /** Checks that this process has the tools, capabilities and kernel for the swarm's networks. */
 public final class Requirements {
   private static final List<String> TOOLS = List.of("nft", "iptables", "nsenter", "unshare");
-
   private static final int CAP_NET_ADMIN = 12;
 
   private static final Map<String, Integer> CAPABILITIES =

@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Shortcuts {
   private static final Logger LOG = LoggerFactory.getLogger(Shortcuts.class);
-
   private static final String TABLE = "table netdev skep_overlays";
 
   /** Omits the elements of sets, which change with the traffic. */

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 public record Tunnel(
     String address, int port, int mtu, boolean keepAlive, SortedMap<String, Remote> remotes) {
   public static final String DEVICE = "skepwg";
-
   public static final Tunnel NONE = new Tunnel("", 0, 0, false, new TreeMap<>());
 
   /** Another node: its address in the tunnel, and its WireGuard endpoint as {@code HOST:PORT}. */

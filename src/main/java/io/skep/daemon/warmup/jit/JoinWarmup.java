@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class JoinWarmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JoinWarmup.class);
-
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final Engine taskEngine;
