@@ -47,8 +47,8 @@ final class AssignmentFence {
   private boolean writing;
   private AcceptedLogPosition position = AcceptedLogPosition.NONE;
   private AcceptedLogPosition storedPosition = AcceptedLogPosition.NONE;
-  private boolean isFirstOfSession = true;
-  private boolean hasOutdatedLeader;
+  private boolean isFirstOfSession = true; // until assignments with a valid term arrive
+  private boolean hasOutdatedLeader; // the session began with a term below this node's
 
   AssignmentFence(ActorContext<AgentMessage> context, EngineCalls calls, TaskStore store) {
     this.context = context;

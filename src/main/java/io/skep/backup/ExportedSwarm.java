@@ -156,10 +156,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
     return later;
   }
 
-  /**
-   * Converts an exported event to the journal's form. {@code termCount} counts the events that open
-   * a Raft term, to give them the sequence numbers that exports omit.
-   */
+  /** Exports omit the sequence numbers of events that open a Raft term, so this counts them. */
   private CopiedEvent toJournalEvent(ExportedEvent exported, long[] termCount) {
     EventRecord event = exported.event();
     byte[] payload = exported.payload();
@@ -177,7 +174,7 @@ record ExportedSwarm(ExportFile file, PayloadCipher cipher) implements RestoreSo
           payload,
           cipher);
     }
-    // An erased event has no payload; its record's payload() is the SHA-256 of the lost one.
+    // An erased ("emptied") event has no payload; event.payload() is the lost one's SHA-256.
     return new CopiedEvent(
         event.index(),
         event.term(),

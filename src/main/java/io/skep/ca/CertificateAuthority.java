@@ -77,7 +77,6 @@ public final class CertificateAuthority {
     return new CertificateAuthority(certificate, key, intermediates, new SecureRandom());
   }
 
-  /** Returns the root certificate as PEM. */
   public String certificate() {
     return Pem.of(certificate);
   }

@@ -45,9 +45,9 @@ public final class Credentials {
   private final Set<NodeId> blockedNodes = ConcurrentHashMap.newKeySet();
 
   private volatile CredentialVersions states;
-  private volatile Roster roster = Roster.UNKNOWN;
+  private volatile Roster roster = Roster.UNKNOWN; // the managers and the removed nodes
 
-  /** The current state and the one before it, which handshakes in progress may still use. */
+  /** The current credentials and the previous ones, which handshakes in progress may still use. */
   private record CredentialVersions(
       CredentialState current, @Nullable CredentialState previous, long revision) {}
 
@@ -96,7 +96,7 @@ public final class Credentials {
     listeners.forEach(Runnable::run);
   }
 
-  /** Replaces the trusted roots (PEM); key and certificate stay. */
+  /** Replaces the trusted roots (PEM), and keeps the key and the certificate. */
   public synchronized void replaceRoots(String roots) {
     NodeCertificate current = nodeCertificate();
     if (!current.trust().equals(roots)) {
@@ -166,7 +166,6 @@ public final class Credentials {
     return !time.isBefore(notBefore()) && time.isBefore(notAfter());
   }
 
-  /** A key manager that uses the current certificate at each handshake. */
   public X509ExtendedKeyManager keyManager() {
     return keys;
   }

@@ -76,7 +76,7 @@ public final class PayloadKeys {
     return Base64.getEncoder().encodeToString(tree.toBytes());
   }
 
-  /** Encrypts the payload of an object (kind and id); throws if its key was destroyed. */
+  /** Encrypts (seals) the payload of an object, named by kind and id; throws if it has no key. */
   public SealedBytes seal(String objectId, byte[] payload) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
@@ -104,10 +104,7 @@ public final class PayloadKeys {
     return tree.key(objectId);
   }
 
-  /**
-   * Destroys the keys of these objects, unless they are gone already. They leave memory even if
-   * this throws because the file could not be written.
-   */
+  /** Destroys the keys. They leave memory even if writing the file fails and this throws. */
   public void destroy(Collection<String> objectIds) throws IOException {
     destroyInMemory(objectIds);
     flush();
@@ -146,10 +143,7 @@ public final class PayloadKeys {
     }
   }
 
-  /**
-   * Writes a new file and renames it, so that a crash leaves a complete file. The old file is
-   * overwritten before it is deleted.
-   */
+  /** Replaces the file atomically, in case of a crash, and overwrites the old file's bytes. */
   private void save() throws IOException {
     Files.createDirectories(Directories.parent(file));
     try (AtomicFile next = AtomicFile.open(file, AtomicFile.PRIVATE)) {

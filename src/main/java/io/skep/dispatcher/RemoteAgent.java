@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The manager's actor for one session with an agent on another host. It translates between wire
- * frames and actor messages, so that the dispatcher can treat it as the agent. The node's ID comes
- * from its certificate, not from what the agent sends.
+ * frames and actor messages, so that the dispatcher (the leader's actor that assigns tasks) can
+ * treat it as the agent. The node's ID comes from its certificate, not from what the agent sends.
  */
 final class RemoteAgent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAgent.class);
@@ -135,7 +135,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
           forward(
               new DispatcherMessage.Reports(
                   node, reports.batch(), reports.reports(), getContext().getSelf()));
-      case Frame.Leave leave -> // The node leaves the swarm; "stopping": its tasks still run.
+      case Frame.Leave leave -> // With stopping(), the node is still stopping its tasks.
           forward(
               leave.stopping()
                   ? new DispatcherMessage.Leaving(node)
@@ -146,22 +146,22 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
                   node, applied.version(), applied.repairs(), getContext().getSelf()));
       case Frame.Answer answer -> onAnswer(answer);
       case Frame.Pace confirmed -> onPace(confirmed);
-      // Whom the node's gossip reaches.
+      // The nodes that this node's gossip reaches.
       case Frame.Neighbours neighbours -> onNeighbours(neighbours);
-      // Its Skep daemon restarts; tasks keep running.
+      // The node's Skep daemon restarts; its tasks keep running.
       case Frame.Stop stop -> forward(new DispatcherMessage.Stopping(node));
       case Frame.Assign f -> ignoreManagerFrame(f);
       case Frame.Networks f -> ignoreManagerFrame(f);
-      case Frame.Stored f -> ignoreManagerFrame(f);
-      case Frame.Again f -> ignoreManagerFrame(f);
+      case Frame.Stored f -> ignoreManagerFrame(f); // the reports are stored
+      case Frame.Again f -> ignoreManagerFrame(f); // register again
       case Frame.Managers f -> ignoreManagerFrame(f);
-      case Frame.Cell f -> ignoreManagerFrame(f);
-      case Frame.StandBy f -> ignoreManagerFrame(f);
+      case Frame.Cell f -> ignoreManagerFrame(f); // join a gossip group
+      case Frame.StandBy f -> ignoreManagerFrame(f); // keep spare sessions
       case Frame.Role f -> ignoreManagerFrame(f);
-      case Frame.Clocks f -> ignoreManagerFrame(f);
+      case Frame.Clocks f -> ignoreManagerFrame(f); // the nodes with skewed clocks
       case Frame.Logs f -> ignoreManagerFrame(f);
       case Frame.LogsEnd f -> ignoreManagerFrame(f);
-      case Frame.Tunnel f -> ignoreManagerFrame(f);
+      case Frame.Tunnel f -> ignoreManagerFrame(f); // tunnel the Docker API
       case Frame.Ask f -> ignoreManagerFrame(f);
     };
   }
@@ -176,7 +176,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
 
   /** Replies immediately, so that each side wakes up once for both heartbeats. */
   private Behavior<AgentMessage> onHeartbeat(Frame.Heartbeat heartbeat) {
-    if (heartbeat.well()) { // The node is healthy; "conditions" are faults, such as a full disk.
+    if (heartbeat.well()) { // well(): healthy; conditions(): faults, such as a full disk
       forward(
           new DispatcherMessage.Heartbeat(
               node, getContext().getSelf(), heartbeat.at(), heartbeat.conditions()));

@@ -67,7 +67,7 @@ public record Inventory(
       this(id, spec, ports, tasks, Rollout.SETTLED);
     }
 
-    /** Whether the service was imported without knowing which host has a slot's volumes. */
+    /** Whether the import could not find out which host has the volumes of a slot (replica). */
     public boolean hasUnknownDataHost() {
       return DataHosts.of(spec).containsValue(SlotHosts.UNKNOWN);
     }
@@ -155,7 +155,7 @@ public record Inventory(
       String manager,
       String system,
       @Nullable ConstrainedNode facts) {
-    /** Whether it satisfies a constraint, or the constraint needs an unsaved attribute. */
+    /** Whether it satisfies a constraint; true if the needed attribute was not saved. */
     boolean maySatisfy(Constraint constraint) {
       if (facts != null) {
         return constraint.matches(facts);

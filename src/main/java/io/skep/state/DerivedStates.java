@@ -55,7 +55,7 @@ public final class DerivedStates {
             .map(network -> network(network.getKey(), network.getValue()))
             .toList(),
         services,
-        addresses.lastCut(), // the end of the subnet that was last taken from the pools
+        addresses.lastCut(), // the last address of the newest subnet from the pools
         addresses.lastVxlan(),
         addresses.lastPorts(),
         homes,
@@ -83,7 +83,7 @@ public final class DerivedStates {
 
   /** Returns the view with its derived parts replaced by the stored ones. */
   static SwarmView restore(SwarmView before, DerivedState derived) {
-    // Moves the view's timestamps by the jumps of the wall clock in between.
+    // Adjusts the view's timestamps for wall clock jumps between the view and the stored state.
     SwarmView view = ClockShift.shiftTo(before, derived.clockOffset());
     PMap<ServiceId, PMap<Slot, RestartHistory>> restarts = HashTreePMap.empty();
     for (DerivedState.Restarts each : derived.restarts()) {

@@ -69,7 +69,7 @@ public record Subnet(
     return taken;
   }
 
-  /** As early releases did, allocates the next free address without a reuse delay; else null. */
+  /** Allocates without a reuse delay, to replay events of early releases; null if full. */
   @Nullable Subnet allocateLegacy() {
     for (long tried = 0, at = cursor; tried < range.size(); tried++) {
       at = successor(at);
@@ -108,7 +108,6 @@ public record Subnet(
     return Optional.ofNullable(oldest);
   }
 
-  /** Returns this address as {@code a.b.c.d/n} if it is in the subnet and free. */
   Optional<String> cidrIfFree(long address) {
     return block.contains(address) && isFree(address)
         ? Optional.of(toCidr(address))
@@ -152,7 +151,6 @@ public record Subnet(
     return range.size() - networkAndBroadcast - allocated;
   }
 
-  /** Returns the address allocated last, as {@code a.b.c.d/n}. */
   String lastAllocated() {
     return toCidr(cursor);
   }

@@ -29,7 +29,8 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * The cluster (CSI) volumes of the swarm.
+ * The cluster (CSI) volumes of the swarm. A force-removed volume no longer holds its name, but
+ * stays until it is detached. Fencing cuts a node off from a volume before another attaches it.
  *
  * @param names the IDs of the volumes that Docker's API lists, by name
  * @param users the tasks that were assigned each volume and have not ended, even if the volume has
@@ -81,14 +82,13 @@ public record Volumes(
             .toList();
   }
 
-  /** Returns the tasks that were assigned a volume and have not ended, in no order. */
   public Set<TaskId> usersOf(VolumeId id) {
     return users.getOrDefault(id, HashTreePSet.empty());
   }
 
   /**
-   * Returns the key under which a task's slot gets the same volume of a volume group again. Returns
-   * empty for jobs and removed services, whose slots keep no volume.
+   * Returns the key under which a task's slot (replica) gets the same volume of a volume group
+   * again. Returns empty for jobs and removed services, whose slots keep no volume.
    */
   public Optional<Keeper> slotKey(SwarmView view, Task task, String target) {
     NodeId node = task.nodeId();
@@ -122,8 +122,8 @@ public record Volumes(
   }
 
   /**
-   * Returns the hosts that may have attached a volume since this state, as after a restore. Returns
-   * none if the volume needs no fencing, was never created or is being deleted.
+   * Returns the hosts that may have attached a volume after this state was saved, as in a restored
+   * backup. Returns none if the volume needs no fencing, was never created or is being deleted.
    */
   public static List<Attachment.Host> possiblyAttachedHosts(SwarmView view, Volume volume) {
     VolumeInfo info = volume.info();

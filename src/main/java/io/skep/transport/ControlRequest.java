@@ -70,7 +70,6 @@ public final class ControlRequest {
     return peer.orElseThrow(() -> new ControlException(Denial.NO_CERTIFICATE));
   }
 
-  /** The value of the path parameter {@code {name}}. */
   public String parameter(String name) {
     String value = parameters.get(name);
     if (value == null) {

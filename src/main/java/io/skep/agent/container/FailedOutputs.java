@@ -48,7 +48,7 @@ public final class FailedOutputs {
     this.calls = calls;
   }
 
-  /** Starts reading in the background, by container ID if known: the next task may rename it. */
+  /** Starts reading, by container ID if known, as the next task may rename the container. */
   public synchronized void capture(AssignedTask task, TaskStatus status) {
     if (LastOutputLabel.allowsStoring(task.serviceLabels()) && !cache.containsKey(task.id())) {
       cache.put(
@@ -109,6 +109,7 @@ public final class FailedOutputs {
     }
     OutputTail tail = new OutputTail();
     String problem = null;
+    // A container that was reused from an earlier task also has that task's output.
     Instant since = isReused ? container.startedAt() : null;
     try {
       engine.logs(

@@ -129,6 +129,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
       AssignedTask task, ContainerSpec spec, List<ExpectedVolume> expected) {
     for (Mount mount : Objects.requireNonNullElse(spec.mounts(), List.<Mount>of())) {
       VolumeOptions options = ProjectLabels.withVolumeLabels(mount, task).volumeOptions();
+      // Despite its name, LogDriver is also the type of a volume's driver.
       LogDriver driver = options == null ? null : options.driverConfig();
       Map<String, String> settings = driver == null ? null : driver.options();
       if (options != null
@@ -179,7 +180,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
         List.of(
             new ExpectedVolume.Service(
                 OneOffNames.originName(task.serviceName()), Program.of(spec)));
-    // No marker ID; spared from pruning, not claimed by a volume move, and may be emptied.
+    // Arguments: no marker ID; state; services; not pruned; not being moved; may be emptied.
     return required.entrySet().stream()
         .map(
             each ->

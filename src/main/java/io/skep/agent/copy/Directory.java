@@ -21,7 +21,7 @@ final class Directory implements AutoCloseable {
   private static final int MODE_0600 = 0x180;
   private static final int GETDENTS_BUFFER_BYTES = 16 * 1024;
 
-  private final Syscalls kernel;
+  private final Syscalls kernel; // names are raw bytes, held as ISO-8859-1 strings
   private final Inode self;
 
   private Directory(Syscalls kernel, long descriptor) {

@@ -109,7 +109,7 @@ final class ContainerReader {
     };
   }
 
-  /** Returns a listed container's labels; if a later task has reused it, with that task's ID. */
+  /** Returns a listed container's labels, with the ID of the task that uses it at present. */
   static Map<String, String> labels(JsonNode listed) {
     return TaskLabels.withCurrentTask(
         TextNode.valueOf(parseListed(listed).name()), listed.path("Labels"));

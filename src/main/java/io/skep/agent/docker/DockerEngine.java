@@ -62,9 +62,9 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final VolumeStore volumes;
   private final boolean local; // whether the engine runs on this host
   private final List<GenericResource> resources;
-  private final ManagedNetworks managedNetworks;
+  private final ManagedNetworks managedNetworks; // the engine networks that Skep creates
   private final ContainerNetworking networking;
-  private final GatewayEndpoints gateways;
+  private final GatewayEndpoints gateways; // containers' endpoints in docker_gwbridge
   private final NetworkedContainers networkedContainers;
   private final ExitCauseDetector exitCauseDetector;
   private final UsageReader usage;
@@ -223,7 +223,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   @Override
-  public boolean hasImage(String image) { // a pinned image is deployed by ID, from no registry
+  public boolean hasImage(String image) { // pinned: deployed by ID, as no registry has it
     return PinnedImage.of(image)
         .map(exchange::hasPinnedTag)
         .orElseGet(() -> new RegistryImages(api).has(image));

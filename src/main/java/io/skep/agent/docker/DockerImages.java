@@ -41,7 +41,7 @@ record DockerImages(EngineApi api, boolean isOnThisHost) implements ImageStore {
   }
 
   @Override
-  public List<LocalImage> pinned() { // those that Skep has tagged because no registry has them
+  public List<LocalImage> pinned() { // "pinned": tagged by Skep because no registry has the image
     return api.get("/images/json", QueryString.NONE)
         .valueStream()
         .filter(

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Parses a container's addresses in the swarm's networks, and its DNS settings, from JSON. */
+/**
+ * Parses a container's addresses in the swarm's networks, and its DNS settings, from JSON. The
+ * routing mesh reaches a container through the mesh network, or else through the gateway network.
+ */
 final class NetworkedContainerReader {
   private static final String NETWORKS = "/NetworkSettings/Networks";
 
@@ -85,7 +88,7 @@ final class NetworkedContainerReader {
         gateway);
   }
 
-  /** Whether an element of {@code /containers/json} may concern the swarm, and needs inspecting. */
+  /** Whether a listed container is in a swarm network, or was created for one by Skep. */
   boolean needsInspection(JsonNode json) {
     return isInSwarmNetwork(json)
         || json.path("Labels").has(TaskLabels.STANDALONE_KEY)

@@ -42,10 +42,10 @@ public final class AccessControl implements RequestFilter {
   private final SwarmLifecycle lifecycle;
   private final ManagerGate gate;
   private final Identities identities;
-  private final TaskProxy tasks;
+  private final TaskProxy tasks; // forwards requests to the node of a task's container
   private final ContainerNames names;
-  private final ContainerReferences references;
-  private final ComposeClients compose;
+  private final ContainerReferences references; // rewrites task aliases such as web.1
+  private final ComposeClients compose; // answers Docker Compose's requests about stacks
   private final VolumeScope volumes;
   private final AccessLog log;
   private final ApprovalFilter approvals;
@@ -91,7 +91,7 @@ public final class AccessControl implements RequestFilter {
     }
     boolean trusted = identities.isTrusted(request.principal());
     if (VolumeScope.isVolumePath(request.target())) {
-      // Local or cluster volume?
+      // Stores in the request whether it is about a local volume or a cluster volume.
       volumes.decide(request, trusted ? Rights.ALL : identities.rights(request.principal()));
       rule = RouteRule.of(request);
     }
@@ -114,9 +114,8 @@ public final class AccessControl implements RequestFilter {
     } else if (identities.policy().ca() != null // Access control is on.
         && rule.kind() != Kind.ACCESS
         && ApprovalFilter.appliesTo(rule)) {
-      // Catch up with the leader first for objects of the swarm ("shared"), except for networks and
-      // for dry runs that accept stale data: local networks and such dry runs must work without a
-      // leader.
+      // Catch up with the leader first for objects of the swarm. Networks and dry runs that accept
+      // stale data are exempt, because they must work without a leader.
       boolean acceptsStale =
           ApprovalFilter.isDryRun(request, rule)
               && ManagerGate.acceptsStale(request.head().headers());
@@ -127,7 +126,7 @@ public final class AccessControl implements RequestFilter {
           request, rule, swarm, RequestReaders.read(request, rule, swarm, container, Rights.ALL));
     }
     if (rule.scope() == Scope.APPROVAL) {
-      ApprovalFilter.markAsDecision(request, rule); // Waits for requests using the approval.
+      ApprovalFilter.markAsDecision(request, rule); // Waits until no request uses the approval.
     }
     Optional<ApiResponse> composeResponse =
         compose.intercept(
@@ -182,7 +181,7 @@ public final class AccessControl implements RequestFilter {
       request.setHeader(CREDENTIAL_HEADER, credential);
     }
     if (!credential.isEmpty()) {
-      request.abortUnless(() -> lookup.get().isPresent());
+      request.abortUnless(() -> lookup.get().isPresent()); // Cuts off a stream on revocation.
     }
   }
 

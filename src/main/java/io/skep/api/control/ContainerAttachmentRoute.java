@@ -56,7 +56,7 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
   /** A request to disconnect a container; {@code network} is an ID. */
   public record Detach(String container, String network) {}
 
-  /** A node's report on a connected container; {@code network} is an ID. */
+  /** A node's report of a connected container's current state; {@code network} is an ID. */
   public record Observe(String container, String network, ObservedContainer observed) {
     public Observe {
       Objects.requireNonNull(observed, "observed");

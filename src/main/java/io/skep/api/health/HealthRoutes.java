@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 public final class HealthRoutes {
   private final Health health;
   private final Metrics metrics;
-  private final HealthVisibility visibility;
-  private final Supplier<List<DutyStatus>> duties; // the leader's control loops; empty elsewhere
-  private final Supplier<List<String>> warnings; // these leave the status "ok"
+  private final HealthVisibility visibility; // hides what the client may not read
+  private final Supplier<List<DutyStatus>> duties; // the leader's control loops; else empty
+  private final Supplier<List<String>> warnings; // these do not degrade the status
 
   public HealthRoutes(
       Health health,

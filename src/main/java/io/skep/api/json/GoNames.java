@@ -98,7 +98,6 @@ final class GoNames {
 
   private GoNames() {}
 
-  /** The Go type of a record, with its package. */
   static String of(Class<?> record) {
     String known = TYPES.get(record);
     return known == null ? "swarm." + record.getSimpleName() : known;
@@ -109,7 +108,6 @@ final class GoNames {
     return name.substring(name.indexOf('.') + 1);
   }
 
-  /** The Go type of a field. */
   static String of(RecordComponent field) {
     String fieldName = field.getName();
     String named =

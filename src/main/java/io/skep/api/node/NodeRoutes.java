@@ -57,7 +57,7 @@ public final class NodeRoutes {
       Stream.concat(ROLES.stream(), AVAILABILITIES.stream()).collect(Collectors.toSet());
   private static final Set<String> MEMBERSHIPS = Set.of("accepted", "pending");
 
-  private final ManagerGate gate;
+  private final ManagerGate gate; // refuses requests unless this node is a manager
   private final RenderCache<NodeId, Node> cache = new RenderCache<>(NodeJson::render);
 
   public NodeRoutes(ManagerGate gate) {
@@ -172,8 +172,8 @@ public final class NodeRoutes {
   }
 
   /**
-   * Cancels the transfer of volumes that was started to drain the node, if any. Ignores a
-   * rejection: such a transfer has already drained the node, and the update undoes the drain.
+   * Cancels the move of volumes to other nodes that was started to drain the node, if any. Ignores
+   * a rejection: the move has then already drained the node, and the update undoes the drain.
    */
   private static CompletionStage<?> cancelVolumeMove(
       ActiveSwarm swarm, ApiRequest request, Optional<MoveId> move) {

@@ -41,7 +41,6 @@ final class RecordSchemas {
     return schemas;
   }
 
-  /** Derives a record's schema, named after its class, and returns a reference to the schema. */
   ObjectNode reference(Class<?> type) {
     Class<?> outer = type.getEnclosingClass();
     return reference(type, (outer == null ? "" : outer.getSimpleName()) + type.getSimpleName());

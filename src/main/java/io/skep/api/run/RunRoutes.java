@@ -48,10 +48,10 @@ public final class RunRoutes {
                       + field.getName().substring(1))
           .toList();
 
-  private record SessionKey(String subject, String task) {}
+  private record SessionKey(String subject, String task) {} // subject identifies the client
 
   private final Map<SessionKey, RunSession> sessions = new ConcurrentHashMap<>();
-  private final ManagerGate gate;
+  private final ManagerGate gate; // refuses requests unless this node is a manager
   private final RunLeaderRequests leaderRequests;
   private final NodeEngines engines;
 

@@ -184,7 +184,7 @@ public record ServiceWrite(
                 event ->
                     !runsAgain
                         && event instanceof ServiceUpdated updated
-                        // NOTE: records new credentials or replicas
+                        // NOTE events store credentials or replicas
                         && updated.minor() != ServiceUpdated.Minor.NOTE
                         && updated.spec().equals(old.spec()));
   }
@@ -193,7 +193,6 @@ public record ServiceWrite(
     return request.query().text("rollback").equals("previous");
   }
 
-  /** Returns whether the client edited a spec that it had read, or declared one from scratch. */
   static Source specSource(ServiceSpec sent) {
     return ServiceSpecs.wasReadFromSwarm(sent) ? Source.EDITED : Source.WHOLE_SPEC;
   }
@@ -205,8 +204,8 @@ public record ServiceWrite(
   }
 
   /**
-   * Returns the stored form for an update. A spec written from scratch that does not mention
-   * anonymous volumes inherits the old spec's setting to keep them, if they contain files.
+   * Returns the stored form for an update. If the service's anonymous volumes contain files, a spec
+   * written from scratch that does not mention them inherits the label that keeps them.
    */
   static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, Service old) {
     ServiceSpec spec = StrictFields.restoreStoredValues(toStoredSpec(view, sent, ""), old.spec());

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that show and update the swarm object. {@code Sealed} values are encrypted. */
 public final class SwarmRoutes {
-  private final ManagerGate gate;
+  private final ManagerGate gate; // refuses requests unless this node is a manager
   private final SecureRandom random = new SecureRandom();
 
   public SwarmRoutes(ManagerGate gate) {
@@ -97,6 +97,7 @@ public final class SwarmRoutes {
     Versions.requireCurrent(entry, version);
     Cluster cluster = entry.value();
     Meta meta = ErrorResponses.commandMeta(request);
+    // On its own thread, because creating the next root certificate may block on an external CA.
     return CompletableFuture.supplyAsync(
             () -> buildCommand(swarm, sent, cluster, rotation, meta),
             task -> Thread.ofVirtual().name("next-root").start(task))

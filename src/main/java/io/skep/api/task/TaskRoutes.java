@@ -46,7 +46,7 @@ public final class TaskRoutes {
   private static final Set<String> FILTERS =
       Set.of("id", "name", "label", "service", "node", "desired-state", "runtime", UP_TO_DATE);
 
-  private final ManagerGate gate;
+  private final ManagerGate gate; // gives the swarm's state (view), on managers only
   private final RenderCache<TaskId, Task> cache = new RenderCache<>(TaskJson::render);
 
   public TaskRoutes(ManagerGate gate) {
@@ -134,8 +134,8 @@ public final class TaskRoutes {
   }
 
   /**
-   * Whether the task matches the filters. One-off tasks are listed only if requested by ID or by
-   * their label, because proxies and monitors treat every listed task as a replica.
+   * Whether the task matches the filters. One-off tasks ({@code skep run}) are listed only if
+   * requested by ID or label, because proxies and monitors treat every listed task as a replica.
    */
   private static boolean matchesFilters(FilterSet filters, TaskId id, Task task) {
     return (!OneOffNames.isOneOff(task.serviceId())

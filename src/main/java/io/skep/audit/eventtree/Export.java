@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * signed list of them. Holds at most 512 events in memory. Not thread-safe.
  */
 public final class Export {
-  private final long size;
+  private final long size; // the number of events that the checkpoint signs
   private final long archivedIndex;
   private final Checkpoint checkpoint;
   private final SignerKey signer;
@@ -100,7 +100,7 @@ public final class Export {
       writeLeadingTiles();
       return;
     }
-    ArchiveRecord snapshot = ArchiveRecord.read(log, archivedIndex);
+    ArchiveRecord snapshot = ArchiveRecord.read(log, archivedIndex); // the archived state
     String key = snapshot.archived().signer();
     writeHeader(
         new ExportStart(
@@ -143,6 +143,7 @@ public final class Export {
     }
   }
 
+  /** Writes the hashes of the full tiles (level 1), then the line of the last, partial tile. */
   private void writeLeadingTiles() throws IOException {
     long fullTiles = size / TilePath.WIDTH;
     for (long tileNumber = archivedIndex / TilePath.WIDTH; tileNumber < fullTiles; ) {

@@ -14,19 +14,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * Selects events by object, principal, time, request and outcome. Stateful and not thread-safe, so
- * each stream needs its own instance.
- */
+/** Selects events by a {@link Query}. Stateful and not thread-safe, so use one per stream. */
 public final class EventFilter implements Predicate<LoggedEvent> {
   /**
-   * The criteria; an empty field matches all events.
+   * The criteria. An empty field matches all events, and the times are inclusive.
    *
    * @param service an id or a name; also selects the service's tasks
    * @param object the name or id of an object of any kind
    * @param principal such as {@code user:root(0)} or {@code root}; for a node, its id or hostname
-   * @param since inclusive
-   * @param until inclusive
    * @param request comma-separated request ids; selects their events and all consequences
    */
   public record Query(

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the events of the objects with a given name or id, and the refused commands that targeted
- * them. Also matches removed objects, by the names they were created with. Not thread-safe.
+ * them. Also matches removed objects, by the names they were created with. Each object (entity) has
+ * a persistence id, {@code kind|id}. Not thread-safe.
  */
 final class ObjectFilter implements Predicate<LoggedEvent> {
   private static final int MAX_CACHE_SIZE = 10_000;
@@ -39,7 +40,7 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
   private final EventHistory eventHistory;
   private final Map<String, Boolean> matchCache = new HashMap<>();
 
-  /** Filters for the node names that a task name may contain; at most two entries. */
+  /** Filters for the node in a global task's name, SERVICE.NODE; at most two entries. */
   private final Map<String, ObjectFilter> nodeFilters = new HashMap<>();
 
   private ObjectFilter(String name, boolean servicesOnly, EventHistory eventHistory) {

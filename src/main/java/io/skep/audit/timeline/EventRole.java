@@ -108,12 +108,13 @@ public enum EventRole {
 
   private static boolean isTaskFailure(SwarmView before, LoggedEvent logged, TaskStatus status) {
     return switch (TaskOutcome.of(status)) {
-      // WITHDRAWN: taken off a faulty node
+      // WITHDRAWN: taken off a faulty node. INTERRUPTED: its container was stopped from outside.
       case CRASHED, REJECTED, INTERRUPTED, WITHDRAWN, VOLUME_LOST -> true;
-      case EVICTED, NODE_LOST, STOPPED -> false;
+      case EVICTED, NODE_LOST, STOPPED -> false; // EVICTED: its node no longer suits it
       case NOT_ENDED ->
           status.err() != null
               && taskAfter(before, logged).filter(Task::failedToSchedule).isPresent();
+      // Exit code 0 is a failure if the task was meant to keep running.
       case COMPLETED ->
           taskAfter(before, logged)
               .filter(Task::isWanted)

@@ -60,7 +60,7 @@ final class TrailTables {
                 .formatted(progressTable));
   }
 
-  /** The table {@code audit_log}, whose partitions have a bounded size. */
+  /** The table {@code audit_log}, whose partitions (column {@code part}) have a bounded size. */
   static TrailTables bounded(CqlSession session, String keyspace) {
     return new TrailTables(
         session,

@@ -44,11 +44,11 @@ public final class DeployCommand implements Callable<Integer> {
   private static final int INFO_TIMEOUT_SECONDS = 10;
 
   @Mixin private final ApiClientOptions api = new ApiClientOptions();
-  @Mixin private final Consent consent = new Consent();
+  @Mixin private final Consent consent = new Consent(); // --dry-run and --yes
   @Mixin private final ComposeOptions compose = new ComposeOptions();
   @Mixin private final RolloutOptions rollout = new RolloutOptions();
   @Mixin private final RollbackOption rollback = new RollbackOption();
-  @Mixin private final RevealOption reveal = new RevealOption();
+  @Mixin private final RevealOption reveal = new RevealOption(); // --reveal shows credentials
 
   @Parameters(paramLabel = "STACK", description = "the name of the stack")
   String stack = "";
@@ -120,6 +120,7 @@ public final class DeployCommand implements Callable<Integer> {
         consent);
   }
 
+  /** The format of the deployed stack; else Compose on takeover; else the swarm's default. */
   private Optional<FileFormat> defaultFormat() {
     return ComposeOptions.formatOf(deployedServices())
         .or(() -> Optional.of(FileFormat.COMPOSE).filter(_ -> takeOver))
@@ -188,6 +189,7 @@ public final class DeployCommand implements Callable<Integer> {
     if (takeOver) {
       body.put("takeOver", true); // Sent only if set, because an older manager refuses the field.
     }
+    // Tells the manager which node's engine Compose would have used, to find the data there.
     if (takeOver || body.path("compose").findValuesAsText("type").contains("bind")) {
       body.withObject("/compose/" + ProjectOrigin.KEY).put("node", nodeId());
     }

@@ -22,15 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Watches that the host still has the addresses of the running node, and stores new ones when they
- * change. The node must be restarted to use new addresses.
- */
+/** Detects and stores changes of the node's addresses, which apply when the node restarts. */
 final class NodeAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAddress.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-  private final OwnAddress ownAddress;
+  private final OwnAddress ownAddress; // compares the stored addresses with the host's
   private final SwarmStateFile stateFile;
 
   /** Whether the ports were opened while an address was missing, and so are bound elsewhere. */

@@ -55,7 +55,7 @@ public final class SwarmBootstrap {
   private final @Nullable UpdateSwarm enableAutolock;
   private final JoinNode joinNode;
   private final SwarmState state;
-  private final Meta meta;
+  private final Meta meta; // the time, principal and cause of the commands
   private final IdSource ids = new IdSource(new SecureRandom());
 
   /** Creates certificates, tokens and the node's description. May block on the engine. */
@@ -68,7 +68,7 @@ public final class SwarmBootstrap {
     RootCa ca = identity.rootCa(meta.time());
     nodeKeys.createManagerKeys(random);
     FirstNode.issueCertificate(request.spec(), state, nodeKeys, ca, meta, random);
-    SecretCipher secretCipher = nodeKeys.vaultCipher();
+    SecretCipher secretCipher = nodeKeys.vaultCipher(); // encrypts secrets in the event log
     this.enableAutolock =
         request.autoLock()
             ? new UpdateSwarm(

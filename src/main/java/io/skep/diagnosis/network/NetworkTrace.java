@@ -12,15 +12,12 @@ import io.skep.state.Versioned;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Traces a connection hop by hop, through the managers' network state and the current kernel
- * settings of the nodes on its path.
- */
+/** Traces a connection hop by hop, in the managers' state and the nodes' kernel settings. */
 final class NetworkTrace {
   private final KnownNetworks known; // the managers' network state
   private final AgentQuestions agents; // sends queries to nodes
-  private final NetworkCheck check;
-  private final Trace trace = new Trace();
+  private final NetworkCheck check; // has the nodes send probes to each other
+  private final Trace trace = new Trace(); // the steps; fail(node, text) takes "" for no node
 
   private NetworkTrace(SwarmView view, AgentQuestions agents, NetworkCheck check) {
     this.known = new KnownNetworks(view);

@@ -19,10 +19,11 @@ import java.util.stream.Stream;
 
 /**
  * A problem with a service's local volume, such as lost data or a second writer. The service stays
- * unhealthy until somebody repairs or accepts it.
+ * unhealthy until somebody repairs or accepts it. A record describes one host's copy of a volume,
+ * and its "users" are the slots (service replicas) that have mounted it. Loss {@code LEFT}: the
+ * slot started on another node. {@code REVERTED}: an older volume replaced the slot's latest.
  *
  * @param code the code for the service's health verdict
- * @param slotUse the slot (one replica of the service) that uses the volume
  * @param remedies the commands that repair or accept it; the one that keeps most data comes last
  */
 public record DataFault(
@@ -134,6 +135,7 @@ public record DataFault(
           "systemctl restart docker  # on %s, once the disk with the volume is mounted"
               .formatted(record.host().hostname()));
     }
+    // The data policy may let the task start with an empty volume after a countdown.
     Optional<Instant> startsEmptyAt =
         RecordUpdates.startsEmptyAt(data, record, Instant.MIN)
             .filter(

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the spec that a user submits with the values that automation has set on the service: the
  * autoscaled replicas and the tracked image digest. Without automation, the spec is used as is. An
- * update is {@code DECLARED} if it is a deploy of a whole spec, and {@code EDITED} if the client
- * read the spec and changed it. A rebalance moves tasks to even out the nodes' load.
+ * update's source is {@code WHOLE_SPEC} for a deploy, and {@code EDITED} if the client read the
+ * spec and changed it. "Declared" replicas are the number that a user last requested. A rebalance
+ * moves tasks to even out the nodes' load; Skep starts it by setting a label.
  */
 public final class AutomatedSpecs {
   private static final Placement EMPTY_PLACEMENT = new Placement(null, null, 0, null);
@@ -90,6 +91,7 @@ public final class AutomatedSpecs {
     boolean sameImageWithoutDigest = next.image().equals(current.image().replaceFirst("@.*", ""));
     ServiceSpec pinned =
         sameImageWithoutDigest && !next.image().isEmpty() ? next.withImage(current.image()) : next;
+    // A deploy of an unchanged stack file keeps the current spec.
     if (isDeploy && normalize(pinned).equals(normalize(withReplicas(current, replicas)))) {
       return withReplicas(current, replicas);
     }
@@ -110,10 +112,7 @@ public final class AutomatedSpecs {
     return explicit == null || explicit.equals(repeated) ? null : explicit;
   }
 
-  /**
-   * Returns the spec with the replicas of the last deploy if it is autoscaled, so that deploying
-   * the result leaves the replicas to the autoscaler.
-   */
+  /** If autoscaled, sets the declared replicas, so that a deploy of the result does not scale. */
   public static ServiceSpec withDeclaredReplicas(Service service, ServiceSpec spec) {
     Replicated declared = new Replicated(service.automation().declaredReplicas());
     return Autoscaling.of(spec).isPresent()
@@ -152,7 +151,7 @@ public final class AutomatedSpecs {
 
   private static @Nullable Long replicasAt(Service service, long revision) {
     Automatic last = service.automation().automatic();
-    // from() is the number of replicas before the last automatic scaling.
+    // If the latest update was an automatic scaling, from() is the number of replicas before it.
     return last != null && revision < service.revision()
         ? last.from()
         : service.spec().replicas().orElse(null);

@@ -22,7 +22,7 @@ public final class CassandraKeyspace {
       "pekko.persistence.cassandra.journal.target-partition-size";
 
   private final CassandraConfig config;
-  private final KeyCheck keyCheck;
+  private final KeyCheck keyCheck; // recognizes a text encrypted with the swarm's key
   private final CqlSession session;
   private final long partitionSize;
 

@@ -74,7 +74,7 @@ final class LogGuard {
     localTail.syncAndTrim();
   }
 
-  /** Throws if, at the start of a leader's term, later events exist or a manager has seen some. */
+  /** At the start of a leader's term, throws if any manager has seen, or written, later events. */
   void requireNoLaterEvents(Tables tables) {
     var check = new LogCheck(tables);
     var lastSeen = localTail.lastSeen();

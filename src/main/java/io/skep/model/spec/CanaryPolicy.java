@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service's policy for canary updates, from its labels.
+ * A service's policy for canary updates, from its labels. To promote the canaries is to update the
+ * remaining tasks.
  *
  * @param count how many new tasks (canaries) run beside the old ones
  * @param promoteAfter how long all canaries must be healthy to be promoted; null for manual only
@@ -71,7 +72,7 @@ public record CanaryPolicy(
               + " cannot have canaries (expected: mode replicated)");
     }
     return Optional.ofNullable(spec.taskTemplate())
-        // Freely: tasks ignore their data.
+        // MoveFreely: the volumes are disposable.
         .filter(_ -> !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely))
         .flatMap(task -> LocalVolumes.writable(task).stream().findFirst())
         .map(

@@ -99,7 +99,7 @@ public final class Schedule {
 
   /**
    * Returns the schedule as Skep 0.2.0 interpreted it. With six fields, a day must match both day
-   * fields, as in Spring. With five, either is enough, even if one is a step.
+   * fields (of month and of week), as in Spring. With five, either is enough, even a step.
    */
   public Schedule withLegacyDayRule() {
     return new Schedule(text, zone, true);
@@ -127,7 +127,7 @@ public final class Schedule {
         .map(days -> "schedule '%s' is due %s, %s".formatted(text(), days, rule));
   }
 
-  /** Whether the clock went back so far (3 hours, as in cron) that its earlier time was wrong. */
+  /** Whether the clock went back over 3 hours, which cron treats as fixing a wrong time. */
   public static boolean isClockCorrection(Instant earlierTime, Instant now) {
     return Duration.between(now, earlierTime).compareTo(CLOCK_CORRECTION_THRESHOLD) > 0;
   }
@@ -171,6 +171,7 @@ public final class Schedule {
     ZoneOffsetTransition lastTransition = rules.previousTransition(from.plusSeconds(1));
     if (lastTransition != null && expression.hasFixedTime()) {
       LocalDateTime beforeTransition = lastTransition.getDateTimeBefore();
+      // A time that the change skipped is due at the change; a repeated one is not due again.
       if (lastTransition.isGap()
           && lastTransition.getInstant().equals(from)
           && expression.firstMatch(beforeTransition, start).isPresent()) {

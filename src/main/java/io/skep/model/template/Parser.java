@@ -19,9 +19,9 @@ final class Parser {
   private final String name;
   private final String source;
   private final Set<String> functions;
-  private final List<Lexer.Part> parts;
+  private final List<Lexer.Part> parts; // literal text and {{actions}}, in order
   private int partIndex;
-  private List<Token> tokens = List.of();
+  private List<Token> tokens = List.of(); // of the current action
   private int tokenIndex;
   private int actionOffset;
   private int depth;
@@ -176,7 +176,7 @@ final class Parser {
     };
   }
 
-  /** Parses a field such as {@code .Node.ID}. As in Go, errors point at the second name. */
+  /** Parses a field such as {@code .Node.ID}. As in Go, errors point at its second name. */
   private Operand field(Token first, boolean fromRoot) {
     List<String> names = new ArrayList<>(List.of(first.text().substring(1)));
     int offset = first.offset();

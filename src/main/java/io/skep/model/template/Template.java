@@ -24,7 +24,7 @@ public final class Template {
   private final Map<String, Builtins.Call> functions;
   private final ExpansionBudget budget;
   private final StringBuilder out = new StringBuilder();
-  private Object root = "";
+  private Object root = ""; // the value of $: dot at the start
 
   private Template(String source, Map<String, Builtins.Call> functions, ExpansionBudget budget) {
     this.budget = budget;

@@ -85,7 +85,7 @@ public final class ManagerGroup implements AutoCloseable {
     var id = RaftGroupId.valueOf(config.group());
     var properties = RaftSettings.of(config, storage.isSoleMember(config));
     var leaderConnections = new LeaderConnections();
-    var joining = new JoiningMember();
+    var joining = new JoiningMember(); // may vote, but not campaign, until it is added
     var parameters = RaftSettings.parameters(config, leaderConnections, guard, joining);
     var appenders = PeerRpc.Appenders.of(parameters);
     var initialPeers =
@@ -191,7 +191,6 @@ public final class ManagerGroup implements AutoCloseable {
     return quorumCheck.confirm();
   }
 
-  /** The latest term that this member has seen. */
   public long term() throws IOException {
     return server.getDivision(group).getInfo().getCurrentTerm();
   }

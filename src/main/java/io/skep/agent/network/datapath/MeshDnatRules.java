@@ -79,6 +79,7 @@ public final class MeshDnatRules {
     List<PortRun> freeRuns = runs(group, isPortFree);
     if (!clientRules.isEmpty() && !freeRuns.isEmpty()) {
       if (group.first().overlapsHostResolver()) {
+        // Port 53: leave loopback addresses to the host's resolver, except a free 127.0.0.1.
         String exceptLocalhost =
             isPortFree.test(group.first().atLocalhost()) ? "ip daddr != 127.0.0.1 " : "";
         table.rule("all_" + name, exceptLocalhost + "ip daddr 127.0.0.0/8 return");

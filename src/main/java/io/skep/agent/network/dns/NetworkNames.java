@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * The DNS names in one overlay network. If several services or containers share a name, it resolves
- * to those with the best {@link Rank}. Immutable.
- */
+/** The immutable DNS names of an overlay network. A shared name resolves to the best rank. */
 public final class NetworkNames {
   private static final String TASKS_PREFIX = "tasks.";
 
@@ -72,7 +69,7 @@ public final class NetworkNames {
   private void add(TaskEndpoint task, NetworkState state) {
     String address = task.addresses().get(network.id());
     Peer node = state.nodes().get(task.node());
-    boolean stopped = task.service().isEmpty() && !task.ready(); // a standalone container
+    boolean stopped = task.service().isEmpty() && !task.ready(); // a stopped standalone container
     if (address == null || stopped || node == null || node.down()) {
       return;
     }

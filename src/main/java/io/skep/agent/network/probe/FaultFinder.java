@@ -26,8 +26,9 @@ import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's part of the managers' network checks, such as {@code skep net check}: probes
- * other nodes and tasks, and reports routes and firewall problems. Thread-safe.
+ * Runs this node's part of the managers' network checks, such as {@code skep net check}: probes the
+ * paths to other nodes and to tasks, and reports routes and firewall problems. A {@link TaskEnd} is
+ * an echo socket in a task's network namespace, which other nodes probe. Thread-safe.
  */
 public final class FaultFinder implements AutoCloseable {
   /** A check is closed after this time, in case the manager that opened it is gone. */

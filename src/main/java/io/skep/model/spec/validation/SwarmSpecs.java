@@ -91,8 +91,8 @@ public final class SwarmSpecs {
   }
 
   /**
-   * Removes the signing key, because specs are stored and displayed. Also removes its certificate,
-   * because a client that sent back only the certificate would request a root without a key.
+   * Removes the signing key, because specs are stored and displayed. Also removes the key's
+   * certificate: a client that sent back a spec with only that would request a root without a key.
    */
   private static CaConfig withoutKey(@Nullable CaConfig sent) {
     return sent == null
@@ -106,7 +106,7 @@ public final class SwarmSpecs {
         : ca.externalCas().stream().map(ExternalCa::normalized).toList();
   }
 
-  /** Returns the first error that the Docker engine finds before it calls a manager. */
+  /** Returns the first error of those that Docker's engine finds before it calls a manager. */
   public static Optional<SpecFault> validateSyntax(@Nullable SwarmSpec spec) {
     String name = spec == null ? null : spec.name();
     return SpecFaults.first(
@@ -127,7 +127,7 @@ public final class SwarmSpecs {
                     SpecFault.malformed("invalid protocol: " + SpecFaults.quoted(each.protocol())));
   }
 
-  /** Returns the first error that Swarm's managers report. */
+  /** Returns the first error that a manager reports, including those in Skep's own labels. */
   public static Optional<SpecFault> validate(SwarmSpec spec) {
     CaConfig ca = spec.caConfig();
     long expiry = ca == null ? 0 : ca.nodeCertExpiry();

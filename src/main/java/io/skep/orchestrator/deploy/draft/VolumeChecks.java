@@ -33,8 +33,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of, or refuses, deployment steps that would abandon, split or corrupt local data. A "giver"
- * stops writing to a volume, and a "taker" starts. A slot's "home" is its volume's node.
+ * Warns of, or refuses, deployment steps that would abandon, split or corrupt local data. A step
+ * changes a service {@code from} one version {@code to} another. A "giver" stops writing to a
+ * volume, and a "taker" starts. The "home" of a slot (replica) is the node that has its volume. A
+ * service whose data policy is {@code MoveFreely} may leave its data behind.
  */
 record VolumeChecks(
     SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
@@ -95,8 +97,8 @@ record VolumeChecks(
   }
 
   /**
-   * Refuses canaries with anonymous volumes, because a canary runs beside its slot's old task.
-   * Checks the homes, because the spec does not show the volumes that the image declares.
+   * Refuses canaries (trial tasks of an update) with anonymous volumes, because a canary runs
+   * beside its slot's old task. Checks the homes, because the spec omits the image's volumes.
    */
   private void checkCanaries(ServiceStep step) {
     ServiceStep.Version to = step.to();
@@ -256,7 +258,7 @@ record VolumeChecks(
   }
 
   private Stream<NodeId> possibleNodes(ServiceSpec spec) {
-    Collection<String> hosts = DataHosts.of(spec).values();
+    Collection<String> hosts = DataHosts.of(spec).values(); // the label that pins slots to hosts
     NodeFacts nodes = new NodeFacts(view, Inventories.NONE);
     return hosts.size() < Math.max(1, spec.replicas().orElse(1L))
         ? eligibleNodes(spec).stream()
