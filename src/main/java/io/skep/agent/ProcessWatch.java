@@ -40,10 +40,10 @@ final class ProcessWatch {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** A report for the managers. It is not stored locally, because the engine's will replace it. */
+  /** An exit report for the managers. Not stored locally, as the engine's report replaces it. */
   record ProcessReport(TaskReport report) implements AgentMessage {}
 
-  /** {@code causeIndex} is the log index of the event behind the assignment; reports repeat it. */
+  /** {@code causeIndex} is the log index of the event that set {@code desired}; reports cite it. */
   private record TrackedTask(TaskState desired, long causeIndex, @Nullable TaskStatus status) {}
 
   private final ContainerProcesses processes;
@@ -167,6 +167,7 @@ final class ProcessWatch {
           TaskStatus status = Objects.requireNonNull(tracked.status());
           int misses = missedPolls.getOrDefault(task, 0);
           int gracePolls = tracked.desired() == TaskState.RUNNING ? GRACE_POLLS : LONG_GRACE_POLLS;
+          // Report an exit after the grace polls; withdraw the report if the process is back.
           if (process.isRunning()) {
             missedPolls.remove(task);
             if (statusAtExitReport.remove(task) != null) {

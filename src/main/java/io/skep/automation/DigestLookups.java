@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Engine only if that cannot yield the digest. Times are on the caller's monotonic clock.
  */
 final class DigestLookups {
-  /** The minimum interval for Docker Hub, which rate-limits all requests, not only pulls. */
+  /** The minimum interval for Docker Hub (empty registry name), which rate-limits all requests. */
   private static final Duration HUB_INTERVAL = Duration.ofMinutes(1);
 
   /** The minimum time between two manifest fetches by the engine for one tag. */
@@ -51,8 +51,9 @@ final class DigestLookups {
   }
 
   /**
-   * The latest outcome of a lookup, with its request's sequence number. The digest is null after a
-   * failure; the problem is its reason, a warning that the engine was needed, or null.
+   * The latest outcome of a lookup, with its request's sequence number. After a failure, the digest
+   * is null and {@code problem} is the reason. Otherwise {@code problem} is null, or warns that the
+   * engine had to fetch the manifest.
    */
   record Result(
       Key key,
@@ -90,7 +91,7 @@ final class DigestLookups {
   private final Map<Key, Duration> throttledUntil = new HashMap<>();
   private long requestCount;
 
-  /** Returns the minimum time between two checks of a tag, whatever a service's label says. */
+  /** Returns the minimum time between two checks of a tag, whatever a service has configured. */
   static Duration minInterval(String image) {
     return ImageName.registry(image).isEmpty() ? HUB_INTERVAL : ControlLoop.TICK;
   }

@@ -110,6 +110,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     return onResponse(view, request, new DigestResponse.Failed(reason));
   }
 
+  /** Applies a fresh digest to each due service that is not updating, or else requests a lookup. */
   private List<LoopStep<DigestRequest>> advance(SwarmView view) {
     List<LoopStep<DigestRequest>> steps = new ArrayList<>();
     Set<DigestLookups.Key> used = new HashSet<>();
@@ -142,7 +143,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     return steps;
   }
 
-  /** Refreshes the state of a service if its spec or credentials have changed. */
+  /** Refreshes the state of a service if its spec or encrypted credentials have changed. */
   private List<LoopStep<DigestRequest>> applyChanges(ServiceState state, Service service) {
     ServiceSpec spec = service.spec();
     Sealed credentials = service.registryAuth();
@@ -229,7 +230,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
     }
     state.pendingResult = null;
     Optional<String> refusal = ProblemTracker.refusalOf(outcome);
-    // After a concurrent change the service is still due, so the next tick tries again.
+    // A command that lost to a concurrent change is no refusal: the next tick tries again.
     return refusal.isPresent() || outcome instanceof CommandResult.Done
         ? finishCheck(state, result, refusal)
         : List.of();

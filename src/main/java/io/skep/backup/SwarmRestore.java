@@ -70,12 +70,9 @@ public final class SwarmRestore {
   }
 
   /**
-   * The options of a restore.
+   * The options of a restore from a file or a manager's data directory to a new data directory.
    *
    * @param moment the index of an event, or an RFC 3339 time; empty for the last event
-   * @param from the data directory of a manager, or a file
-   * @param to the new data directory
-   * @param listen address and port that the new manager listens on
    * @param advertise the address that other nodes connect to; null for the host's only address
    * @param takeOver whether the new manager takes over the workers of the old swarm
    * @param drain whether the new manager gets no tasks
@@ -90,7 +87,6 @@ public final class SwarmRestore {
       boolean takeOver,
       boolean drain) {}
 
-  /** The kind of path in {@link Request#from}. */
   public enum Source {
     DATA_DIRECTORY,
     EXPORT,
@@ -182,7 +178,7 @@ public final class SwarmRestore {
     SwarmState state = newManagerState(request);
     NodeKeys keys = source.createKeys(folder, random);
     if (!source.hasOldKeys()) {
-      keys.destroyPayloads(encryptedObjectIds());
+      keys.destroyPayloads(encryptedObjectIds()); // without the old keys, their content is lost
     }
     RootCa ca = request.takeOver() ? oldCa(keys) : RootCa.create(meta.time(), random);
     FirstNode.issueCertificate(past.cluster().spec(), state, keys, ca, meta, random);
@@ -200,7 +196,8 @@ public final class SwarmRestore {
     restoreEvents.failVolumeMoves();
     restoreEvents.suspendVolumes();
     restoreEvents.replaceNodes(state, request.drain());
-    past.snapshotEvents() // the state at the archive's end, if it was logged after the moment
+    // Logs the snapshot of the archived events again, if it came after the restored event.
+    past.snapshotEvents()
         .forEach(
             event ->
                 commands.execute(
@@ -223,7 +220,7 @@ public final class SwarmRestore {
             Instant.ofEpochMilli(past.lastEvent().writtenAt()));
     List<String> lost = findLostPayloads(keys);
     if (source.hasOldKeys()) {
-      keys.lock(past.cluster().unlockKey()); // keeps the autolock setting
+      keys.lock(past.cluster().unlockKey()); // encrypts the keys if the old swarm had autolock on
     }
     if (request.takeOver() || !request.drain()) {
       writeFormerNodes(folder);
@@ -239,7 +236,7 @@ public final class SwarmRestore {
         lost,
         stopped,
         past.view().shared().volumes().names().keySet().stream().sorted().toList(),
-        // a CA means access control is on
+        // The access policy has a client CA if access control is on.
         past.view().policy().ca() != null && !source.hasOldKeys());
   }
 
@@ -282,6 +279,7 @@ public final class SwarmRestore {
     }
   }
 
+  /** Stores how the addresses were chosen, so that the node can replace one that it loses. */
   private static void writeAddressSources(Path folder, Request request) throws IOException {
     try {
       AddressSource listen = AdvertiseAddress.sourceOf(request.listen());
@@ -325,7 +323,7 @@ public final class SwarmRestore {
         .toList();
   }
 
-  /** Returns the names of the secrets and configs whose keys are destroyed. */
+  /** Returns the names of the secrets and configs ("payloads") whose keys are destroyed. */
   private List<String> findLostPayloads(NodeKeys keys) throws IOException {
     List<String> lost = new ArrayList<>();
     try (SwarmSecretBox box = keys.payloadCipher()) {

@@ -14,9 +14,9 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS engine that fails as soon as its peer is no longer allowed. A trust manager is only asked
- * during the handshake, but connections can live for months, so this engine checks the peer for
- * each record in both directions.
+ * A TLS engine that fails as soon as its peer node is no longer allowed. A trust manager is only
+ * asked during the handshake, but connections can live for months, so this engine checks the
+ * identity in the peer's certificate for each TLS record in both directions.
  */
 final class RevocableSslEngine extends SSLEngine {
   private final SSLEngine engine;

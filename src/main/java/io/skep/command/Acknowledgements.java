@@ -27,7 +27,7 @@ final class Acknowledgements {
   /** Stores an acknowledgement in the log. */
   interface AckWriter extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
-  /** The unwritten acknowledgements: first and highest log index, number, and starting time. */
+  /** Unwritten acknowledgements: first and highest log index, their count, and when they began. */
   private record Batch(long first, long highest, int count, long sinceNanos, AckWriter write) {
     Batch add(long index, AckWriter latest) {
       return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latest);
@@ -51,7 +51,7 @@ final class Acknowledgements {
     return latest == null ? 0 : latest.highest();
   }
 
-  /** Writes the acknowledgement now if it sets {@code atOnce}, otherwise later with a batch. */
+  /** Writes the acknowledgement now if it asks for that, otherwise later with a batch. */
   CompletableFuture<CommandResult> acknowledge(
       SubscriptionId id, Acknowledge acknowledge, AckWriter write) {
     if (acknowledge.atOnce()) {
@@ -102,7 +102,7 @@ final class Acknowledgements {
         || System.nanoTime() - each.sinceNanos() >= limits.maxAge().toNanos();
   }
 
-  /** Writes the index, and drops it from the batch only once the swarm's state has it. */
+  /** Writes the index, and drops it from the batch only once the write has finished. */
   private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, AckWriter write) {
     return write
         .apply(new Acknowledge(index, true))

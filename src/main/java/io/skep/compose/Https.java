@@ -33,7 +33,8 @@ final class Https {
 
   /**
    * Adds the labels for a service's domains, and returns its networks plus the proxy's. The service
-   * gets no alias there, so that {@code web} never resolves to another stack's service.
+   * gets no alias in that shared network, so that a short name such as {@code web} never resolves
+   * to another stack's service. Errors go to {@code Value.refuse}, which takes what was expected.
    */
   List<NetworkAttachment> read(
       Value service, Map<String, String> labels, List<NetworkAttachment> networks) {

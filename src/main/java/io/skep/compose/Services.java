@@ -23,7 +23,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Converts the services of a Compose file into service specs. */
+/**
+ * Converts the services of a Compose file into service specs. A {@link Value} is a node of that
+ * file: its {@code refuse} reports an error with what was expected, and unread keys are reported as
+ * unsupported unless they are marked as handled.
+ */
 final class Services {
   private final Project project;
   private final Networks networks;
@@ -37,7 +41,7 @@ final class Services {
     this.networks = networks;
     this.ports = new Ports(project, networks);
     this.mounts = new Mounts(project);
-    this.https = new Https(project);
+    this.https = new Https(project); // Traefik labels for x-skep-https
     this.hostPinning = new HostPinning(project, networks);
   }
 
@@ -55,7 +59,7 @@ final class Services {
         services.entries().stream()
             .map(each -> new StackService(spec(each, dependencies), dependencies.of(each), null))
             .toList();
-    mounts.skipUnused();
+    mounts.skipUnused(); // no warnings about volumes that no service mounts
     return read;
   }
 
@@ -109,7 +113,7 @@ final class Services {
             deploy.get("endpoint_mode").oneOf("vip", "dnsrr"), Omitted.nullIfEmpty(published)));
   }
 
-  /** Returns the image name. After --build, x-skep-images names the node that built it. */
+  /** Returns the image name. If --build has built the image, x-skep-images names its node. */
   private String image(Value service) {
     Value build = service.get("build");
     build.markHandled();

@@ -56,7 +56,7 @@ final class JournalCommand {
     private String to = "";
 
     @Mixin private JournalOptions options = new JournalOptions();
-    @Mixin private final Consent consent = new Consent();
+    @Mixin private final Consent consent = new Consent(); // --dry-run and --yes
 
     @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -122,11 +122,12 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--json", description = "print JSON")
   private boolean json;
 
-  @Mixin private final Consent consent = new Consent();
+  @Mixin private final Consent consent = new Consent(); // --dry-run and --yes
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException {
+    // Needs a backup, an export or a time, and never both a backup and an export.
     if (backup == null ? when.isEmpty() && export == null : export != null) {
       throw new StartupException(
           "nothing or too much to restore from (expected: the FILE of a backup, --export FILE, or"
@@ -226,6 +227,7 @@ final class RestoreCommand implements Callable<Integer> {
         .orElseThrow(() -> new IOException(file + " has no unlock key (expected: SWMKEY-1-...)"));
   }
 
+  /** Resolves a rounded or relative time to the end of the period that it stands for. */
   private static String resolvePointInTime(String text, Instant now) {
     return text.isEmpty() ? text : PastMoment.endOf(text, Clock.fixed(now, ZoneId.systemDefault()));
   }

@@ -37,6 +37,7 @@ public final class NodeClocks {
     static final Estimate NONE = new Estimate(Long.MIN_VALUE, Long.MIN_VALUE, 0, 0);
 
     Estimate withSample(long offsetMillis) {
+      // A much higher sample restarts the count of agreeing samples; a much lower one is skipped.
       long known = Math.max(currentMax, previousMax);
       int agreeing =
           offsetMillis - TOLERANCE_MILLIS > known
@@ -78,10 +79,7 @@ public final class NodeClocks {
     return ahead;
   }
 
-  /**
-   * Returns the clocks that differ from the median by more than three seconds, and how far they are
-   * ahead of it. Of two medians, the one closer to this manager's clock counts.
-   */
+  /** Returns the clocks beyond {@link #MAX_SKEW} from the median, and how far ahead they are. */
   public Map<NodeId, Duration> skewedClocks() {
     Map<NodeId, Duration> ahead = offsets();
     Duration median = median(ahead.values().stream().sorted().toList());
@@ -96,6 +94,7 @@ public final class NodeClocks {
     return skewed;
   }
 
+  /** Of two middle values, returns the one closer to this manager's clock. */
   private static Duration median(List<Duration> sorted) {
     if (sorted.isEmpty()) {
       return Duration.ZERO;

@@ -76,8 +76,9 @@ final class TaskNames {
   }
 
   /**
-   * Returns the name that Compose gives the container. If DNS resolves to the task's own address,
-   * adds its service's aliases even before it is ready, so that its program can bind to them.
+   * Returns the name that Compose gives the container. If the service's names resolve to the task's
+   * own address, also adds the aliases that it has in all of its networks, even before it is ready,
+   * so that its program can bind to them.
    */
   private static List<String> composeAliases(SwarmView view, Task task) {
     SlotAddresses addresses = new SlotAddresses(view);
@@ -94,7 +95,7 @@ final class TaskNames {
               .toList();
       byNetwork.forEach(names::addAll);
       byNetwork.forEach(names::retainAll);
-      composeName(task, 1).ifPresent(names::remove);
+      composeName(task, 1).ifPresent(names::remove); // only slot 1 may have this name
     }
     composeName(task, task.slot()).ifPresent(names::add);
     return List.copyOf(names);
@@ -132,6 +133,6 @@ final class TaskNames {
   }
 
   private static String slot(Task task, NodeId node) {
-    return task.slot() == 0 ? node.value() : Long.toString(task.slot());
+    return task.slot() == 0 ? node.value() : Long.toString(task.slot()); // global: slot 0
   }
 }

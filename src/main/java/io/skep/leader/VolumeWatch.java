@@ -55,7 +55,7 @@ final class VolumeWatch implements ViewListener {
   private static final Duration MIN_DELAY = Duration.ofMillis(100);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Checks at the fast interval after an event, because a new, empty volume soon gets files. */
+  /** The number of fast checks after an event, because a new, empty volume soon gets files. */
   private static final int FAST_CHECKS = 10;
 
   /** The latest check of a node; only the thread of {@link #run} replaces it. */
@@ -148,6 +148,7 @@ final class VolumeWatch implements ViewListener {
       checks.keySet().removeIf(node -> !RecordUpdates.canBeQueried(view, node));
       // A node whose last volume record was deleted gets one more check, with an empty list.
       List.copyOf(checks.keySet()).forEach(node -> records.putIfAbsent(node, List.of()));
+      // Volumes without a record on a node, which a prune or a script there may still affect.
       Map<NodeId, List<ExpectedVolume>> unrecorded =
           new ExpectedVolumes(new LocalData(view)).unrecorded();
       records.forEach(
@@ -219,7 +220,7 @@ final class VolumeWatch implements ViewListener {
           new RecordUpdates(new LocalData(term.view().current()), node, leaderSince, now)
               .eventsFor(records, findings)) {
         var _ =
-            term.commandsWithTimeout() // Commands with a timeout.
+            term.commandsWithTimeout()
                 .recordVolumeData(
                     term.ids().next(), event, new Meta(now, PRINCIPAL, Cause.event(index)))
                 .toCompletableFuture()

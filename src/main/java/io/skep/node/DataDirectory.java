@@ -39,8 +39,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates and locks the directory, and restores a damaged {@code state.json} from its copy.
-   * Throws {@link StartupException} if another daemon uses it, or it is not writable.
+   * Creates and locks the directory, and restores a damaged {@code state.json} (the node's swarm
+   * membership) from its spare copy. Throws {@link StartupException} if another daemon uses the
+   * directory, or it is not writable.
    */
   public static DataDirectory lock(Path root) {
     try {
@@ -140,7 +141,7 @@ public final class DataDirectory implements AutoCloseable {
     Directories.delete(swarmDir());
   }
 
-  /** Whether the node has run in this swarm: its agent has stored the term of a leader. */
+  /** Whether the node has run in this swarm: its agent has stored a leader's Raft term. */
   static boolean hasAgentRun(Path swarm) {
     return Files.exists(swarm.resolve("agent/term"));
   }

@@ -50,7 +50,7 @@ public final class JournalLocation {
         : raft;
   }
 
-  /** Allows an empty keyspace ("may-found") only while the swarm is being created or joined. */
+  /** Only a swarm that is being created or joined may use an empty keyspace ("may-found"). */
   private static Config bootstrapConfig(Path swarmDir) {
     return ConfigFactory.parseMap(
         Map.of(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found", !SwarmState.existsIn(swarmDir)));
@@ -71,7 +71,6 @@ public final class JournalLocation {
     return ConfigFactory.parseMap(Map.of("skep.journal", "cassandra")).withFallback(config);
   }
 
-  /** Returns the location recorded in a swarm's directory; {@link #RAFT} if there is none. */
   public static String recorded(Path swarmDir) throws IOException {
     Path file = swarmDir.resolve(LOCATION_FILE);
     return Files.exists(file)
@@ -110,7 +109,7 @@ public final class JournalLocation {
     } else if (recorded.equals(RAFT) || isCassandra(recorded)) {
       requireSame(recorded, config);
     } else if (!selectsCassandra(config)
-        // The local copy of Cassandra's newest events.
+        // A manager that has used Cassandra has this local copy of the newest events.
         && !Files.exists(journalDir(swarmDir).resolve("cassandra-tail"))) {
       LOG.warn("{} was damaged; written again, as this manager has never used Cassandra", file);
       record(swarmDir, RAFT);

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request from the leader to a node, about its images, volumes, containers, resource usage or
  * networks. It is sent as JSON and answered by an {@link AgentAnswer}. The type names on the wire
- * never change.
+ * never change. A {@code version} is the log index of the event that caused the request.
  *
  * <p>"Format N" is the compatibility level, rising with Skep's releases, that a request needs of
  * the whole swarm or only of the receiving node. A "move" copies local volumes to another node in
- * several passes. To "set aside" a volume is to keep its data under a backup name, as an "old
- * copy".
+ * several passes, under temporary names ("staged") until that node "adopts" them. To "set aside" a
+ * volume is to keep its data under a backup name, as an "old copy".
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "q")
 @JsonSubTypes({
@@ -61,10 +61,8 @@ public sealed interface AgentQuestion {
 
   /**
    * Stops a container of a Compose project, sets its restart policy, and starts it, in this order
-   * and as far as requested. Needs swarm format 4.
-   *
-   * @param version the log index of the causing event; a node runs each version once, and no older
-   * @param awaitsHealth whether to answer only once the container's health check has a result
+   * and as far as requested. A node ignores repeated and older versions. With {@code awaitsHealth},
+   * it answers only once the health check has a result. Needs swarm format 4.
    */
   record ChangeContainer(
       String container,
@@ -83,7 +81,7 @@ public sealed interface AgentQuestion {
   /** A request that concerns the local volumes of a move. Needs swarm format 4. */
   sealed interface AboutMove extends AgentQuestion {}
 
-  /** Asks for free disk space, and volumes' contents, users and (slow, like {@code du}) sizes. */
+  /** Asks for free disk space, and each volume's content state, containers and optionally size. */
   record SurveyVolumes(List<String> volumes, boolean sizes)
       implements AboutMove, Typed<AgentAnswer.Surveyed> {
     public SurveyVolumes {
@@ -96,10 +94,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /**
-   * Renames the copies that the last pass of a move has staged to their real names, and sets aside
-   * existing volumes with those names. The version is the log index of the causing event.
-   */
+  /** Gives staged copies their real names, and sets aside existing volumes with those names. */
   record AdoptVolumes(String move, long version, List<String> volumes)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
     public AdoptVolumes {
@@ -113,11 +108,8 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Sets aside the volumes that have moved away from this node.
-   *
-   * @param version the log index of the causing event; data that a later event has brought to this
-   *     node stays in place
-   * @param to the host name of the node that has the volumes now
+   * Sets aside the volumes that have moved from this node to the host named {@code to}. Data that
+   * an event after {@code version} has brought to this node stays in place.
    */
   record SetVolumesAside(String move, long version, List<String> volumes, String to)
       implements AboutMove, Typed<AgentAnswer.VolumesChanged> {
@@ -133,10 +125,8 @@ public sealed interface AgentQuestion {
 
   /**
    * Cleans up after an aborted move: deletes its staged copies, sets aside its adopted volumes, and
-   * refuses further passes.
-   *
-   * @param version the log index of the causing event
-   * @param keep the volumes whose staged copies stay, because the source was not seen to have them
+   * refuses further passes. The staged copies of the volumes in {@code keep} stay, because the
+   * source node was not seen to have those volumes.
    */
   record DiscardVolumes(
       String move, long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> keep)
@@ -151,18 +141,16 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Removes an old copy, with the ended tasks that still mount it. Needs swarm format 5. */
+  /** Removes an old copy, and ended tasks' containers that mount it. Needs swarm format 5. */
   record RemoveCopy(String volume) implements AboutMove {}
 
   /**
    * Renames an old copy back to its volume's name, and sets aside the volume that has that name
-   * now. Needs swarm format 5.
-   *
-   * @param token letters and digits for the backup name of the volume that is set aside
+   * now, with {@code token} (letters and digits) in its backup name. Needs swarm format 5.
    */
   record RestoreCopy(String copy, String volume, String token) implements AboutMove {}
 
-  /** Lists all volumes recorded for the node, and asks for their state. Needs node format 5. */
+  /** Asks for the state of all local volumes that the node should have. Needs node format 5. */
   record CheckVolumes(List<ExpectedVolume> volumes) implements AgentQuestion {
     public CheckVolumes {
       volumes = List.copyOf(volumes);
@@ -171,7 +159,7 @@ public sealed interface AgentQuestion {
 
   /**
    * Starts or continues one end of a node-to-node transfer of an image or volumes (the cargo), and
-   * asks for progress. The ticket tells how the ends meet. Needs swarm format 4.
+   * asks for progress. The ticket tells the two nodes how to connect. Needs swarm format 4.
    */
   record Transfer(Ticket ticket, boolean sends, Cargo cargo)
       implements Typed<AgentAnswer.Transferred> {
@@ -192,7 +180,7 @@ public sealed interface AgentQuestion {
   /** Asks which volumes, paths, containers and ports the host has. Needs node format 4. */
   record ReadInventory(InventoryQuery query) implements AgentQuestion {}
 
-  /** Deletes what the host keeps for a rollback to Docker Swarm. Needs format 4. */
+  /** Deletes the data saved for going back to Docker Swarm after a migration. Needs format 4. */
   record FinishMigration() implements AgentQuestion {}
 
   /** Asks for the last output of a failed task, by container name. Needs swarm format 3. */
@@ -228,10 +216,10 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Retains the image if the node has it under its name, and lets the tasks that wait for it
-   * proceed. Needs swarm format 4.
+   * Protects an image that is sent from node to node, not pulled, against removal if the node has
+   * it, and lets the tasks that wait for it proceed. Needs swarm format 4.
    *
-   * @param failure why the image cannot be sent, which fails those tasks; empty while it may come
+   * @param failure why the image cannot be sent, which fails those tasks; empty if it may arrive
    */
   record KeepImage(PinnedImage image, String failure) implements Typed<AgentAnswer.Pulled> {
     @Override
@@ -296,7 +284,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Probes these nodes and task sockets; {@code check} is from the {@link OpenPaths} reply. */
+  /** Sends probes to these nodes and tasks. {@code check} is the ID that OpenPaths returned. */
   record TryPaths(
       long check, List<String> to, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TaskEnd> tasks)
       implements AgentQuestion {
@@ -306,7 +294,7 @@ public sealed interface AgentQuestion {
     }
   }
 
-  /** Ends the check: reports whose probes arrived, and removes what was set up for them. */
+  /** Ends the network check: reports which nodes' probes arrived, and removes the probe setup. */
   record ClosePaths(long check) implements AgentQuestion {}
 
   /**
@@ -325,9 +313,8 @@ public sealed interface AgentQuestion {
   }
 
   /**
-   * Asks where the kernel forwards connections to a port published in the routing mesh.
-   *
-   * @param blocks the subnets on which the port is published; empty for all addresses
+   * Asks where the kernel forwards connections to a port published in the routing mesh. {@code
+   * blocks} are the subnets on which the port is published; empty for all addresses.
    */
   record ReadPort(
       String protocol, long port, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> blocks)

@@ -160,12 +160,10 @@ public final class LogProtocol {
       }
     }
 
-    /** Whether the end record was received. */
     public boolean hasEnded() {
       return ended;
     }
 
-    /** Returns the error in the end record; null if there was none. */
     public @Nullable String error() {
       return error;
     }

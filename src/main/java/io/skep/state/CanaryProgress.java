@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The progress of a service's canary tasks while they wait for promotion.
+ * The progress of a service's canary tasks while they wait for promotion: a few tasks with the new
+ * spec that run beside the old ones, before the rest are updated.
  *
  * @param desiredCount how many canaries there should be: at most one for each replica
  * @param tasks the canaries that have not been told to stop, sorted by slot and age
@@ -54,7 +55,7 @@ public record CanaryProgress(
     long replicas =
         Math.min(
             service.spec().replicas().orElse(1L),
-            service.withoutCanaries().spec().replicas().orElse(1L));
+            service.withoutCanaries().spec().replicas().orElse(1L)); // the spec before the update
     return CanaryPolicy.of(service.spec())
         .map(
             policy -> new CanaryProgress(phase, policy, Math.min(policy.count(), replicas), tasks));
@@ -93,7 +94,6 @@ public record CanaryProgress(
     return Optional.ofNullable(policy.deadline()).map(phase.startedAt()::plus);
   }
 
-  /** Describes how many canaries are healthy, with the first error that a canary has. */
   public String describe() {
     return "%s of %s %s healthy"
             .formatted(healthyCount(), desiredCount, desiredCount == 1 ? "canary" : "canaries")

@@ -43,8 +43,7 @@ import org.pcollections.PSet;
  * @param shared secrets, configs, networks, volumes and the other objects
  * @param horizon the point in the log from which the history is complete
  * @param policy the access control policy
- * @param clockOffset identifies the clock that the view's timestamps refer to, see {@link
- *     ClockShift}
+ * @param clockOffset the sum of the leaders' wall clock jumps so far, in milliseconds
  */
 public record SwarmView(
     long index,
@@ -102,7 +101,6 @@ public record SwarmView(
     return tasksByService.getOrDefault(id, HashTreePSet.empty());
   }
 
-  /** Returns the ids of the node's tasks, in no particular order. */
   public Set<TaskId> tasksOn(NodeId id) {
     return tasksByNode.getOrDefault(id, HashTreePSet.empty());
   }
@@ -133,8 +131,8 @@ public record SwarmView(
 
   /**
    * Whether this object is gone, so that later views do not need its events. Never true for nodes,
-   * whose numbers depend on all earlier nodes, nor for records of refused commands, which have
-   * their own retention.
+   * whose routing mesh numbers depend on all earlier nodes, nor for records of refused commands,
+   * which have their own retention.
    */
   public boolean isGone(String persistenceId) {
     String id = persistenceId.substring(persistenceId.indexOf('|') + 1);
@@ -280,7 +278,7 @@ public record SwarmView(
         clockOffset);
   }
 
-  /** Sets the state that erased events had contributed, which makes the view complete. */
+  /** Restores the state that came from events that retention has erased, completing the view. */
   SwarmView withDerived(
       PMap<ServiceId, PMap<Slot, RestartHistory>> nextRestarts,
       PMap<String, Long> nextRemovals,
@@ -345,7 +343,7 @@ public record SwarmView(
     return tasks;
   }
 
-  /** The last event index shared with a swarm of which this is a separate restore; else 0. */
+  /** If restored as a separate swarm, the index of the last event shared with the old; else 0. */
   public long forkIndex() {
     return cluster == null ? 0 : cluster.value().forkIndex();
   }
@@ -376,12 +374,12 @@ public record SwarmView(
         new VolumeBackups(new LocalData(this)).hasBackup(String.valueOf(spec.name()))
             ? new DataPolicy.Never()
             : defaultDataPolicy();
-    return hasAdopted(Default.COMPOSE_WAITS) // Compose services then default to never
+    return hasAdopted(Default.COMPOSE_WAITS) // with it, Compose services default to Never
         ? DataPolicy.of(spec, fallback)
         : DataPolicy.declared(spec).orElse(fallback);
   }
 
-  /** The policy for a slot with data on this node. During its {@link Maintenance}, it waits. */
+  /** Like the above, but no timeout ({@code After}) applies while the node is in maintenance. */
   public DataPolicy dataPolicy(ServiceSpec spec, NodeId dataNode) {
     DataPolicy policy = dataPolicy(spec);
     return policy instanceof DataPolicy.After && isUnderMaintenance(dataNode)
@@ -412,7 +410,7 @@ public record SwarmView(
     return changedDefault.isIn(defaultsVersion());
   }
 
-  /** Whether an update or rollback starts a new task before it stops the old one. */
+  /** Whether new tasks start first. ONE_WRITER prevents it for volumes that must not be shared. */
   public boolean startsFirst(Service service) {
     return service.startsFirst()
         && !(hasAdopted(Default.ONE_WRITER) && service.forbidsTwoWriters());

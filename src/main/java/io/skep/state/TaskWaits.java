@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * Explains why a task has not started or stopped yet: by the error from its node or the scheduler,
- * or else from the swarm state on each read, which needs neither an event nor a reachable node.
+ * or else from the swarm state on each read, which needs neither an event nor a reachable node. A
+ * task is "runnable" if it should run and has not ended. {@code notBefore} is its earliest start.
  */
 public final class TaskWaits {
   /** Slightly longer than an agent waits before it reports its own, more precise reason. */
@@ -32,7 +33,7 @@ public final class TaskWaits {
         : !task.state().isTerminal() && !TaskState.ASSIGNED.isAfter(task.state());
   }
 
-  /** Returns the time from which the task's wait is reported. */
+  /** Returns the time from which the task's wait is reported; at once for an error or a backoff. */
   public static Instant overdueAt(Task task) {
     if (task.status().err() != null || isInBackoff(task)) {
       return Instant.MIN;
@@ -51,7 +52,6 @@ public final class TaskWaits {
         : Optional.empty();
   }
 
-  /** Returns a task of the service that is overdue to stop, although its node is ready. */
   public static Optional<TaskId> overdueToStop(SwarmView view, ServiceId service, Instant now) {
     return view.tasksOf(service).stream()
         .filter(
@@ -84,6 +84,7 @@ public final class TaskWaits {
 
   private static String reason(SwarmView view, Task task, Instant now) {
     Instant notBefore = RestartBackoff.expectedStart(view, task);
+    // Name the backoff only while it lasts, and if no service update has shortened it.
     if (!isInBackoff(task)
         || notBefore == null
         || !now.isBefore(notBefore)
@@ -125,7 +126,7 @@ public final class TaskWaits {
   private static Optional<NodeCondition> blockingCondition(Node node) {
     return BlockedNodes.preventingStart(node, true) // true: as for a task that uses networks
         .findFirst()
-        .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND));
+        .or(() -> node.condition(NodeCondition.Type.LEADER_BEHIND)); // node ignores a stale leader
   }
 
   private static String nextStep(Task task) {
@@ -135,6 +136,7 @@ public final class TaskWaits {
     return switch (task.state()) {
       case ASSIGNED -> "accept the task";
       case ACCEPTED, PREPARING -> "prepare the task";
+      // With cluster volumes, the container is created only after they are mounted.
       default -> task.lacksContainer() ? "mount the task's volumes" : "start the task";
     };
   }
@@ -145,7 +147,7 @@ public final class TaskWaits {
     if (notBefore != null && now.isBefore(notBefore)) {
       return "waiting for the restart delay, until " + notBefore.truncatedTo(ChronoUnit.SECONDS);
     }
-    if (OneOffNames.isOneOff(task.serviceId())) {
+    if (OneOffNames.isOneOff(task.serviceId())) { // runs a single command for a client
       return "waiting for its client to attach";
     }
     boolean previousRuns =

@@ -44,9 +44,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record describes one volume on one host, and its <i>users</i> are the service slots that
  * have mounted it. A slot's <i>home</i> is the node that should have its data, and the volume there
- * is its <i>current copy</i>. A user's {@link Loss} says how the slot has lost data, such as {@code
- * LEFT} by starting on another node. A <i>guest job</i>, such as a backup, mounts another service's
- * volume. A <i>move</i> transfers volumes to another node.
+ * is its <i>current copy</i>. A user's {@link Loss} says how the slot has lost data: it {@code
+ * LEFT} the volume for another node, {@code STARTED_EMPTY}, or was {@code REVERTED} to an older
+ * volume; {@code ACCEPTED} means that an operator has agreed to go on without the volume. A
+ * volume's ID is a marker next to its files. A <i>guest job</i>, such as a backup, mounts another
+ * service's volume. A <i>move</i> transfers volumes to another node.
  */
 final class VolumeRecordFold {
   /** Limits the records of removed services, and those of global services on removed nodes. */
@@ -119,6 +121,7 @@ final class VolumeRecordFold {
     }
   }
 
+  /** Marks the data as first seen now, and as never backed up. */
   private VolumeRecord withNewHistory(VolumeRecord record) {
     return record.withDataHistory(time, null);
   }
@@ -136,7 +139,7 @@ final class VolumeRecordFold {
 
   private void onTaskStarted(SwarmView before, Task task, TaskStatus status) {
     NodeId node = task.nodeId();
-    ServiceId id = OneOffNames.originService(task.serviceId());
+    ServiceId id = OneOffNames.originService(task.serviceId()); // differs for a one-off task
     Service service = view.service(id).map(Versioned::value).orElse(null);
     if (node == null || service == null || view.node(node).isEmpty()) {
       return;
@@ -147,14 +150,14 @@ final class VolumeRecordFold {
     Map<String, String> sources = new TreeMap<>();
     for (String source : LocalVolumes.writable(task.spec())) {
       String name = DataHomes.volumeName(source, task, node, view.node(node).orElseThrow().value());
-      if (remote.contains(source)) {
+      if (remote.contains(source)) { // the engine stores it elsewhere, so it is not local
         data().find(node, name).ifPresent(this::remove);
       } else if (LocalVolumes.isVolumeName(name)) {
         sources.put(name, source);
       }
     }
     container
-        .map(ContainerStatus::keptVolumes)
+        .map(ContainerStatus::keptVolumes) // anonymous, retained for the slot's next task
         .orElse(List.of())
         .forEach(name -> sources.put(name, AnonymousVolumes.PLACEHOLDER));
     sources.forEach(
@@ -189,7 +192,7 @@ final class VolumeRecordFold {
         .forEach(record -> put(record.withDataHistory(record.dataSince(), backup)));
   }
 
-  /** Records a user of a volume, and marks the copies that its slot has left for this one. */
+  /** Records a user of a volume. If the slot's home has changed, records a loss on its old copy. */
   private void recordUse(SwarmView before, Task task, VolumeRecord record, SlotUse user) {
     LocalData dataBefore = new LocalData(before);
     Loss previousLoss =
@@ -243,7 +246,7 @@ final class VolumeRecordFold {
     }
   }
 
-  /** Renames a record to {@code copy}, or drops it if that is null because there were no files. */
+  /** Renames a record to {@code copy}; drops it if that is null, as the volume had no files. */
   void renameOrDrop(DataHost host, String name, @Nullable String copy) {
     data()
         .find(host.id(), name)
@@ -285,8 +288,8 @@ final class VolumeRecordFold {
                             ? withCurrentServiceId(
                                 user.withLoss(lossAfter(seen, before, user.loss())))
                             : user);
-        // A slot with an unresolved loss keeps the backup of its earlier data, which a restore
-        // needs.
+        // A new ID means new data. But while a slot has an unresolved loss, the record keeps the
+        // backup of the earlier data, which a restore needs.
         boolean hasNewData =
             !oldContent.lastId().isEmpty()
                 && !oldContent.lastId().equals(seen.id())
@@ -308,7 +311,7 @@ final class VolumeRecordFold {
             .filter(user -> byOperator && user.slot() != SlotUse.GLOBAL)
             .forEach(user -> acceptLoss(user.service(), user::isSameMount));
       }
-      case DataEvent.SecondWritersSeen seen -> // Several containers run the same program on it.
+      case DataEvent.SecondWritersSeen seen -> // Several containers run one program on the volume.
           put(
               record.with(
                   new VolumeRecord.Content(
@@ -335,8 +338,8 @@ final class VolumeRecordFold {
     if (seen.state() == CopyState.FILLED && oldContent.isPreviousId(seen.id())) {
       return oldContent.state().mayHoldData() ? Loss.REVERTED : Loss.NONE;
     }
-    // A filled volume on another disk counts as a restore only after a recorded loss or a rejoin.
-    // Otherwise it is assumed to be a stale volume that the disk already had.
+    // A volume with files on another disk counts as a restore only after a recorded loss, or if the
+    // host has rejoined under a new node ID. Otherwise it is taken for a stale leftover.
     boolean isOtherDisk =
         oldContent.state() == CopyState.FILLED
             && seen.state() == CopyState.FILLED
@@ -362,7 +365,7 @@ final class VolumeRecordFold {
     }
   }
 
-  /** Switches slots back to older copies of their volumes. */
+  /** Switches slots back to older copies, after renaming the volumes that are in their way. */
   private void onSlotsReturned(DataEvent.SlotsReturned event) {
     LocalData dataBefore = data();
     event.replaced().forEach((name, copy) -> renameOrDrop(event.host(), name, copy));
@@ -371,7 +374,7 @@ final class VolumeRecordFold {
       Optional<VolumeRecord> copy = data().find(event.host().id(), each.copy());
       copy.filter(_ -> !each.copy().equals(each.volume())).ifPresent(this::remove);
       VolumeRecord record = recordFor(event.host(), each.volume());
-      // Restored data inherit the backup history of the copy that they replace.
+      // Data restored from a backup inherit the backup history of the copy that they replace.
       VolumeRecord source =
           dataBefore
               .currentCopy(record, user)
@@ -385,7 +388,7 @@ final class VolumeRecordFold {
               .with(user)
               .withCurrentSince(index)
               .withOwner(source.owner()));
-      boolean followsMove =
+      boolean followsMove = // a move that is missing from the log
           data().recordsOf(user.service()).stream()
               .anyMatch(old -> old.state() == CopyState.MOVED && data().isCurrentCopy(old, user));
       updateHomes(

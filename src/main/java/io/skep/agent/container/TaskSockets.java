@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives each task that mounts Docker's socket its own socket of the swarm's API instead. No other
- * task has the same socket, so it identifies the client to the API.
+ * task has the same socket, so it identifies the client, whose access role a label may set.
  */
 public final class TaskSockets {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
@@ -97,7 +97,7 @@ public final class TaskSockets {
         LOG.error("task {}: {}", task.name(), e.message());
       }
     }
-    api.remount(opened);
+    api.remount(opened); // replaces the stale sockets in running containers
     tmpfs.retainOnly(tasks.stream().map(task -> task.id().value()).collect(Collectors.toSet()));
   }
 
@@ -105,7 +105,7 @@ public final class TaskSockets {
     delete(task.id().value());
   }
 
-  /** Links the original task's directory, which a reused container mounts, to this task's. */
+  /** Links an earlier task's directory, which its reused container mounts, to this task's. */
   void linkForReuse(AssignedTask task, String originalTaskId) {
     delete(originalTaskId);
     tmpfs.link(originalTaskId, task.id().value());

@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * In a pass of an incremental tree copy, chooses which of the receiver's existing files (the
- * "base") becomes the copy of a file, and updates it.
+ * "base") becomes the copy of a file, and updates it. An {@link Index} lists the receiver's files
+ * after a pass, and a {@link Step} is an instruction to the receiver.
  *
  * <p>The receiver keeps an extra, numbered hard link to each large or hard-linked file in a
- * directory called the pool. So it can link such a file under a new name without knowing the old
- * name, even after that is gone. In one pass, at most one of the sender's inodes claims a pool
- * file.
+ * directory called the pool (pool ID 0: none). So it can link such a file under a new name without
+ * knowing the old name, even after that is gone. In one pass, at most one of the sender's inodes
+ * claims a pool file.
  */
 final class FileSender {
   /** Makes the receiver enter the file's directory, if it has not yet. */
@@ -43,8 +44,7 @@ final class FileSender {
 
   /**
    * Sends a file, and returns its new index entry; null, with nothing sent, if the file is gone.
-   *
-   * @param old the receiver's current entry under this name, which is not a directory
+   * {@code old} is the receiver's current entry under this name, which is not a directory.
    */
   @Nullable Entry send(
       Directory parent,
@@ -75,6 +75,7 @@ final class FileSender {
             || current.type() != status.type()) {
           return null;
         }
+        // Devices (whose number is stored as the size) and symlinks are reused only if equal.
         String linkTarget = current.type() == FileStatus.S_IFLNK ? inode.readLink() : "";
         if (base != null
             && !current.isRegular()
@@ -117,8 +118,8 @@ final class FileSender {
     if (old == null || old.type() != status.type() || old.chunkListOffset() == Entry.HARD_LINK) {
       return null;
     }
-    // A much smaller file under the old name suggests log rotation: leave the old file for its new
-    // name.
+    // A much smaller file under the old name suggests log rotation: the old file was renamed, so
+    // leave it as the base for its new name.
     boolean replacesOld = isPooled && Entry.sizeOf(status) >= old.size() / 2;
     return old.poolId() == 0 || (replacesOld && claimedPoolIds.get(old.poolId()) == 0) ? old : null;
   }

@@ -113,7 +113,7 @@ final class Syscalls implements AutoCloseable {
     return memory.address();
   }
 
-  /** Copies text to a C string, and returns its address, valid until this method's next call. */
+  /** Copies text (one char per byte) to a C string. Its address is valid until the next copy. */
   long cString(String text) {
     return put(BUFFER_BYTES, text);
   }

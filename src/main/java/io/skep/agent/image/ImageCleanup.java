@@ -56,7 +56,7 @@ public final class ImageCleanup implements AutoCloseable {
     this.swarm = swarm;
     this.clock = clock;
     images.setImageAddedListener(wakeUp::release);
-    images.setReclaimer(this::freeSpace);
+    images.setReclaimer(this::freeSpace); // called when an image does not fit on the disk
     var _ = calls.runWithoutLimits(this::watchImageEvents);
     var _ = calls.runWithoutLimits(this::runRounds);
   }
@@ -112,7 +112,7 @@ public final class ImageCleanup implements AutoCloseable {
     return work.run(new CleanupRound(settings, images, store, swarm, disk));
   }
 
-  /** Stops tracking images that a user loads or tags; only an engine event may reveal that. */
+  /** Exempts images that a user loads or tags from cleanup; only engine events reveal those. */
   private @Nullable Void watchImageEvents() throws InterruptedException {
     while (!closed) {
       try {

@@ -70,14 +70,14 @@ final class PullLedger {
 
   /** Records a use by a container, which may be gone before the next {@link #recordInUse}. */
   synchronized void recordUse(String reference, Instant now) {
-    String name = ImageName.familiar(reference);
+    String name = ImageName.familiar(reference); // Docker's short form, such as nginx:1
     images.values().stream()
         .filter(each -> each.references().contains(name))
         .max(Comparator.comparing(PulledImage::pulled))
         .ifPresent(newest -> images.put(newest.id(), newest.usedAt(now)));
   }
 
-  /** Records the images of all containers. The times are saved only when that set changes. */
+  /** Marks the images that containers use now. Needs a save only if that set has changed. */
   synchronized void recordInUse(Set<String> ids, Instant now) {
     ids.forEach(id -> images.computeIfPresent(id, (_, existing) -> existing.usedAt(now)));
     dirty |= !ids.equals(inUse);

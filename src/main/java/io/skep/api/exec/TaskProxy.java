@@ -42,7 +42,7 @@ public final class TaskProxy {
     }
   }
 
-  /** Directs a request to the container's engine, except a /skep one. 404 if its node is down. */
+  /** Routes to the container's engine, except /skep paths (Skep's own). 404 if its node is down. */
   public void route(IncomingRequest request, TaskContainer container) throws IOException {
     List<String> path = request.target().segments();
     if (path.getFirst().equals("containers")) {
@@ -79,6 +79,7 @@ public final class TaskProxy {
 
   private boolean isServiceRemoved(TaskContainer container) {
     ServiceId service = container.task().serviceId();
+    // A one-off task (skep run) has a service ID that belongs to no stored service.
     return !OneOffNames.isOneOff(service)
         && engines
             .lifecycle()

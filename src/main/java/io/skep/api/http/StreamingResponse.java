@@ -31,8 +31,6 @@ final class StreamingResponse implements ResponseInProgress, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(StreamingResponse.class);
   private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] CRLF = "\r\n".getBytes(StandardCharsets.US_ASCII);
-
-  /** How many elements are buffered ahead of the client. */
   private static final int BUFFERED_ELEMENTS = 2;
 
   private final RequestHead request;
@@ -74,7 +72,7 @@ final class StreamingResponse implements ResponseInProgress, Runnable {
     }
     ClientQuotas.Reservation memory;
     try {
-      memory = quota.openStream();
+      memory = quota.openStream(); // counts the stream and its buffers against the client's limits
     } catch (ApiException tooMany) {
       bytes.runWith(Sink.cancelled(), system); // stops the source
       throw tooMany;

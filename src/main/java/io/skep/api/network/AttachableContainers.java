@@ -184,6 +184,7 @@ public final class AttachableContainers {
     /** Returns the container config; an attached container gets this node's DNS resolver. */
     private ObjectNode withResolver() {
       if (!attached.isEmpty()) {
+        // The last argument: whether the container also has networks that are not the swarm's.
         NodeResolver.addTo(container, attached, container.at(ENDPOINTS).size() > attached.size());
         container.withObjectProperty("Labels").put(TaskLabels.STANDALONE_KEY, containerKey);
       }
@@ -219,10 +220,9 @@ public final class AttachableContainers {
 
   record AddressRequest(SwarmLifecycle lifecycle, String network) {
     /**
-     * Adds the address that the managers allocate to the container's endpoint settings.
-     *
-     * @param hostname the hostname that the user gave a new container; otherwise empty
-     * @param endpoint may request an address, and aliases, which are hidden from the engine
+     * Adds the address that the managers allocate to the container's endpoint settings, which may
+     * request an address, and aliases (these are hidden from the engine). {@code hostname} is the
+     * one that the user gave a new container; otherwise empty.
      */
     CompletionStage<Allocation> attach(
         String containerKey, String name, String hostname, ObjectNode endpoint) {

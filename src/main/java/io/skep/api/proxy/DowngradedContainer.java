@@ -10,10 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A request to create a container, converted for a Docker Engine older than API 1.48.
- *
- * @param container the request; with at most one network if the engine is older than API 1.44
- * @param otherNetworks the other networks, with the container's endpoint settings in each
+ * A request to create a container, converted for a Docker Engine older than API 1.48. Before API
+ * 1.44, {@code container} can have only one network, so the endpoint settings of the rest are in
+ * {@code otherNetworks}, by network.
  */
 record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetworks) {
 
@@ -58,7 +57,7 @@ record DowngradedContainer(ObjectNode container, Map<String, JsonNode> otherNetw
   private static void rejectCustomMac(String network, JsonNode endpoint, ApiVersion engineVersion) {
     String mac = endpoint.path("MacAddress").asText("");
     String address = endpoint.at("/IPAMConfig/IPv4Address").asText("");
-    // A MAC derived from the overlay IP address is allowed, because the node sets it anyway.
+    // The node's agent derives an overlay endpoint's MAC from its IP anyway, so allow that MAC.
     boolean derived =
         Ipv4Block.address(address).isPresent() && mac.equals(OverlayNames.mac(address));
     if (!mac.isEmpty() && !derived) {

@@ -72,10 +72,11 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     return head.withHeaders(login.isEmpty() ? others : others.with(AUTH_HEADER, login));
   }
 
-  /** Selects the client's login or one of the node's, passing over those that are refused. */
+  /** Selects the client's login or this node's, skipping those that the registry refuses. */
   private String selectLogin(String image, String clientLogin) {
     NodeLogins logins = engineProxy.logins();
     try {
+      // Each attempt yields its login, and whether the registry has refused that login.
       return logins
           .tryLogins(
               image,
@@ -103,7 +104,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
     } catch (IOException e) {
       return switch (PullFailure.ofEngineError(String.valueOf(e.getMessage()))) {
         case LOGIN_REFUSED, LOGIN_REFUSED_OR_MISSING -> Verdict.REFUSED;
-        case MISSING -> Verdict.ACCEPTED;
+        case MISSING -> Verdict.ACCEPTED; // the login works, but the image is missing
         case OTHER -> Verdict.UNKNOWN;
       };
     } catch (InterruptedException e) {

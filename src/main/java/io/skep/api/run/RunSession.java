@@ -59,6 +59,7 @@ final class RunSession {
     try (task) {
       task.keepLeaseAlive(); // the leader removes a task whose lease expires
       client.sendCreated(task.id(), container.name(), node);
+      // The command does not get the anonymous volumes that the service's own task retains.
       task.current().stream()
           .flatMap(
               it ->
@@ -80,6 +81,7 @@ final class RunSession {
       } catch (ApiException e) {
         failure = new RunOutcome(null, e.message());
       }
+      // If this client has sent a signal, being stopped from outside is not an error.
       RunOutcome outcome =
           task.outcome().map(it -> signalled ? it.withoutStopError() : it).orElse(failure);
       task.remove();
@@ -146,6 +148,7 @@ final class RunSession {
     }
   }
 
+  /** Streams output until the task ends, reconnecting if needed, then waits for the rest. */
   private void follow(RunStream client) {
     boolean outputEndedEarly = false;
     while (!isOver(client)) {

@@ -17,7 +17,7 @@ import io.skep.state.Versioned;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes services as the API shows them. */
+/** Encodes services for the Docker API. An entry's index is its {@code Version.Index}. */
 public final class ServiceJson {
   private ServiceJson() {}
 
@@ -53,7 +53,7 @@ public final class ServiceJson {
     if (service.updateStatus() != null) {
       json.writeObjectField("UpdateStatus", service.updateStatus());
     }
-    if (service.spec().runsToCompletion()) {
+    if (service.spec().runsToCompletion()) { // a job
       writeJobStatus(json, service);
     }
     json.writeEndObject();
@@ -83,7 +83,7 @@ public final class ServiceJson {
     json.writeEndObject();
   }
 
-  /** For a job, each revision of the spec is an iteration. */
+  /** Each revision of a job's spec is an iteration. Revisions count from 1, iterations from 0. */
   private static void writeJobStatus(JsonGenerator json, Service service) throws IOException {
     json.writeObjectFieldStart("JobStatus");
     MetaJson.version(json, "JobIteration", service.revision() - 1);

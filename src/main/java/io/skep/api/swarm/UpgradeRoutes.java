@@ -42,7 +42,7 @@ public final class UpgradeRoutes {
    * The upgrade status response.
    *
    * @param oldestVersion the oldest release that can read the swarm's events
-   * @param closedBy the first event that prevents a downgrade to the release of the log's format
+   * @param closedBy the first event that rules out a downgrade to Skep 0.1.0; null if none
    * @param suspended the features that are paused until the upgrade is finished
    * @param defaults the release whose defaults the swarm uses
    * @param newerDefaults what would change with the defaults of this release
@@ -93,7 +93,8 @@ public final class UpgradeRoutes {
   private Status statusOf(ActiveSwarm swarm, ApiRequest request) {
     SwarmView view = swarm.view().current();
     DowngradeCheck downgrade =
-        view.supports(Feature.RETENTION) // The scan only concerns swarms of the first event format.
+        // RETENTION came with format 2; only format 1 needs the scan.
+        view.supports(Feature.RETENTION)
             ? DowngradeCheck.INITIAL
             : scanForDowngrade(swarm.history(), view.index(), request);
     return new Status(

@@ -24,10 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class TaskNetworksJson {
   private TaskNetworksJson() {}
 
-  /** Writes the field; writes nothing if the task has no networks. */
   static void write(JsonGenerator json, SwarmView view, Task task, ServiceSpec service)
       throws IOException {
-    SharedObjects shared = view.shared();
+    SharedObjects shared = view.shared(); // the swarm's networks and allocated addresses
     List<NetworkId> ids = Endpoints.taskNetworks(task.spec(), service, shared);
     if (ids.isEmpty()) {
       return;

@@ -75,6 +75,7 @@ final class ResourceUsers {
     orEmpty(Optional.ofNullable(spec.networks())).forEach(each -> use.accept(each.target()));
     orEmpty(container.map(ContainerSpec::secrets)).forEach(each -> use.accept(each.secretId()));
     orEmpty(container.map(ContainerSpec::configs)).forEach(each -> use.accept(each.configId()));
+    // A service with a port in the routing mesh uses the ingress network.
     if (orEmpty(Optional.ofNullable(spec.endpointSpec()).map(EndpointSpec::ports)).stream()
         .anyMatch(port -> !"host".equals(port.publishMode()))) {
       view.shared().networks().entrySet().stream()
@@ -109,7 +110,7 @@ final class ResourceUsers {
                     .anyMatch(each -> name.equals(each.source())))
         .flatMap(task -> Stream.ofNullable(task.nodeId()))
         .forEach(volume.nodes()::add);
-    // a home is the node that holds a slot's local volume
+    // A slot's "home" is the node that holds its local volume.
     view.shared().homes().of(service(id).name()).values().stream()
         .flatMap(slot -> slot.homesOf(List.of(name)).stream())
         .forEach(home -> volume.nodes().add(home.node()));
@@ -169,7 +170,7 @@ final class ResourceUsers {
   }
 
   private static ObjectNode withDriver(ObjectNode json, SealedPayload secret) {
-    LogDriver driver = secret.spec().driver();
+    LogDriver driver = secret.spec().driver(); // this type is used for any driver
     return driver == null ? json : json.put("driver", driver.name());
   }
 

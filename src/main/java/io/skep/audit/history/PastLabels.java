@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PastLabels {
   private static final int MAX_CACHE_SIZE = 10_000;
 
-  /**
-   * An object's labels from the log index of its event {@code sequenceNr} until the last index that
-   * is known to precede its next event.
-   */
+  /** Cached labels as of the object's event {@code sequenceNr}, valid for a log index range. */
   private record LabelSpan(
       long sequenceNr, long from, long until, Optional<Map<String, String>> labels) {}
 
@@ -103,9 +100,10 @@ final class PastLabels {
   }
 
   /**
-   * Returns the newest labels between two sequence numbers. A service's labels, and thus its owning
-   * team, may have changed in archived events. For that period, the first labels after the archived
-   * events apply, because the tasks of that period still belong to the service.
+   * Returns the newest labels, searching backwards from one sequence number to the lowest. A
+   * service's labels, and thus its owning team, may have changed in archived events, which are
+   * missing before {@code contiguousFrom}. For that period, the first labels after the gap apply,
+   * because the tasks of that period still belong to the service.
    */
   private static Optional<Map<String, String>> newestLabels(
       String persistenceId, EntityEvents events, long from, long lowest) {
@@ -133,7 +131,7 @@ final class PastLabels {
       EntityEvents events, long knownSequenceNr, Predicate<StoredEvent> passes) {
     long low = knownSequenceNr;
     long high = events.lastSequenceNr();
-    // Probes the next event first, because callers mostly read the log in order.
+    // Probes the next two events first, because callers mostly read the log in order.
     long probe = low + 1;
     while (low < high) {
       if (firstFrom(events, probe).filter(passes).isPresent()) {

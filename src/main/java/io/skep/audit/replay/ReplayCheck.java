@@ -48,11 +48,9 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
   private volatile Status status = new Status(0, 0, 0, Duration.ZERO, Optional.empty());
 
   /**
-   * The results since this manager started.
-   *
-   * @param compared how many of the checks included a comparison with the leader
-   * @param busyTime the duration of all checks, without pauses
-   * @param difference describes the first difference found; empty if there was none
+   * The results since this manager started. {@code compared} counts the checks that included a
+   * comparison with the leader, {@code busyTime} excludes pauses, and {@code difference} describes
+   * the first difference found, if any.
    */
   public record Status(
       long checks,
@@ -62,10 +60,8 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
       Optional<String> difference) {}
 
   /**
-   * Creates the check. Nothing runs until the next checkpoint is written.
-   *
-   * @param leaderDigests returns the digest of the leader's view at an event index; empty if this
-   *     manager leads, or if the leader does not respond. May block.
+   * {@code leaderDigests} returns the digest of the leader's view at an event index; empty if this
+   * manager leads, or if the leader does not respond. It may block.
    */
   public ReplayCheck(
       EventLog log, ViewCheckpoints checkpoints, LongFunction<Optional<ViewDigest>> leaderDigests) {
@@ -122,7 +118,7 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
       Thread.sleep(Duration.ofNanos(spent * PAGE_PAUSE_FACTOR));
     }
     if (replayed.horizon().isAhead()) {
-      return; // History retention has removed some of the events.
+      return; // The replay is incomplete, as history retention has removed some events.
     }
     boolean same = replayed.equals(view);
     Optional<ViewDigest> leaderDigest = same ? leaderDigests.apply(view.index()) : Optional.empty();
@@ -173,7 +169,6 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
     return String.join(", ", one.differences(other));
   }
 
-  /** Interrupts a running check. */
   @Override
   public void close() {
     worker.shutdownNow();

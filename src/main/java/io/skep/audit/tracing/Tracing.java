@@ -43,7 +43,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
 
   private record EndedSpan(SpanContext span, Instant time) {}
 
-  /** Recent spans, keyed by cause, and each object's latest span, keyed by persistence ID. */
+  /** Recent spans by cause (an event or a command), and each object's latest by persistence ID. */
   private final SequencedMap<String, EndedSpan> recent = new LinkedHashMap<>();
 
   private final SdkTracerProvider provider;
@@ -88,6 +88,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
     Optional<EndedSpan> parent =
         Optional.ofNullable(recent.get(meta.cause().value()))
             .filter(cause -> end.isBefore(cause.time().plus(MAX_PARENT_AGE)));
+    // A span starts when both its cause and the object's previous event have ended.
     Instant start =
         parent
             .map(
@@ -113,7 +114,7 @@ public final class Tracing implements ViewListener, AutoCloseable {
     if (event.recorded().event() instanceof TaskEvent.TaskStatusChanged changed) {
       span.updateName("task " + changed.status().state());
       Optional.ofNullable(changed.status().err())
-          .filter(_ -> !changed.status().isWaiting())
+          .filter(_ -> !changed.status().isWaiting()) // "waiting for ..." is no failure
           .ifPresent(error -> span.setStatus(StatusCode.ERROR, error));
       TaskId id = new TaskId(event.id());
       view.task(id).ifPresent(task -> addContainerAttributes(span, id, task.value()));

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model. It is
- * {@code isVersion1} if it is version 1, which Debian 12 ships.
+ * Runs Docker Compose, as a CLI plugin or standalone, to parse files into a JSON model. {@code
+ * isVersion1} is true for the old Compose 1, which Debian 12 ships.
  */
 record ComposeTool(
     ProcessContext shell, ComposeSources sources, List<String> program, boolean isVersion1) {
@@ -58,7 +58,7 @@ record ComposeTool(
     profiles.forEach(profile -> options.add("--profile=" + profile));
     sources.composeFiles().forEach(file -> options.add("--file=" + file));
     ObjectNode model = config(stack, options, sources.envFiles(), "json", warn);
-    // Compose prints keys that start with x- only as YAML.
+    // Compose prints extensions (x-cluster-spec, x-skep*) only in YAML, so copy them from there.
     if (!isVersion1 && (mayHaveClusterVolumes(model) || mayHaveSkepExtensions())) {
       ObjectNode yaml = config(stack, options, sources.envFiles(), "yaml", _ -> {});
       ClusterSpecs.copy(yaml, model);

@@ -29,9 +29,9 @@ record PlainContainers(ApiClient api) {
   static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
   private static final String NETWORKS_POINTER = "/NetworkSettings/Networks";
 
-  /** A container's link to a swarm network; the endpoint has aliases, addresses and options. */
+  /** Links a container (ID and name) to a swarm network; the endpoint has aliases and addresses. */
   record Attachment(String container, String name, String network, JsonNode endpoint) {
-    /** Returns the endpoint as the user requested it; empty for one that Skep added itself. */
+    /** Returns the endpoint as the user requested it; empty for Skep's own gateway endpoint. */
     Optional<ObjectNode> requestedEndpoint() {
       ObjectNode requested = endpoint.deepCopy();
       if (requested.get("DriverOpts") instanceof ObjectNode options
@@ -44,6 +44,7 @@ record PlainContainers(ApiClient api) {
     }
   }
 
+  /** Lists all containers except tasks and the migration's own temporary ones. */
   private Stream<JsonNode> list() {
     return api.get("/containers/json?all=1")
         .valueStream()
@@ -57,7 +58,7 @@ record PlainContainers(ApiClient api) {
     return container.at("/Names/0").asText().replaceFirst("^/", "");
   }
 
-  /** Returns a warning if containers mount the engine's socket, which will show no swarm. */
+  /** Warns of containers that mount the engine's socket, as the engine will know of no swarm. */
   Stream<String> engineSocketWarning() {
     String names =
         list()

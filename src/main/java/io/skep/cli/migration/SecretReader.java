@@ -30,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the values of Docker Swarm's secrets, which its API does not return. A temporary service on
  * this manager ({@code node} is its ID) mounts them, and they are read by {@code exec} so that they
- * reach no log. The service runs the host's own programs, so it needs no registry.
+ * reach no log. The service runs the host's own programs, so it needs no registry. {@code progress}
+ * polls a function until the list of pending things that it returns is empty.
  */
 record SecretReader(ApiClient engine, String node, Progress progress) {
   static final String SERVICE = "skep-secret-reader";
 
-  /** Secrets per service. More of the largest size would not fit in one message to the node. */
+  /** Secrets per service. At their maximum size, more would not fit in one message to the node. */
   private static final int BATCH_SIZE = 50;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -148,7 +149,7 @@ record SecretReader(ApiClient engine, String node, Progress progress) {
       for (byte[] header = frames.readNBytes(FRAME_HEADER_BYTES);
           header.length == FRAME_HEADER_BYTES;
           header = frames.readNBytes(FRAME_HEADER_BYTES)) {
-        // the length is at offset 4
+        // A frame header of Docker's stream format has the payload length at offset 4.
         value.write(frames.readNBytes(ByteBuffer.wrap(header).getInt(4)));
       }
     } catch (IOException e) {

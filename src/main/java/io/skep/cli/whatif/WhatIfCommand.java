@@ -106,7 +106,6 @@ public final class WhatIfCommand implements Callable<Integer> {
     return request;
   }
 
-  /** Sends the request, shows progress while the replay runs, and returns the report. */
   private JsonNode fetchReport(ObjectNode request) {
     AtomicReference<@Nullable JsonNode> report = new AtomicReference<>();
     try (ApiClient apiClient = apiClientOptions.streamingClient();

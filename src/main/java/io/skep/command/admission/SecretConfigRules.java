@@ -23,8 +23,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission rules for secrets and configs ("payloads"): names are unique, and none in use is
- * removed. A rule names the locks to hold, and a check of the swarm's state (the view).
+ * Admission rules for secrets and configs ("payloads", sealed if encrypted): names are unique, and
+ * none in use is removed. A rule has a check of the swarm's state (the view), and a map of lock
+ * names to modes. Commands that hold one lock in different modes do not run concurrently.
  */
 public final class SecretConfigRules {
 
@@ -95,6 +96,7 @@ public final class SecretConfigRules {
             .filter(
                 service ->
                     isUsedBy.test(service.spec())
+                        // The tasks that are not canaries may still run the previous spec.
                         || isUsedBy.test(service.withoutCanaries().spec()))
             .map(Service::name)
             .sorted()

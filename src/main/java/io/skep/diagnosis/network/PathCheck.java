@@ -58,7 +58,7 @@ final class PathCheck {
   private final Map<String, Peer> nodes = new LinkedHashMap<>();
   private final List<NetworkFault> faults = new ArrayList<>();
 
-  /** The faults include the closed ports, but not the broken paths to tasks. */
+  /** {@code faults} covers the closed ports too, but not the broken paths to tasks. */
   record Findings(
       List<NetworkFault> faults,
       List<PathResults.BlockedPort> closedPorts,
@@ -133,7 +133,7 @@ final class PathCheck {
     queryAll(PathsClosed.class, id -> new ClosePaths(checkNumber(open, id)))
         .forEach(
             (id, answer) -> {
-              receivedFrom.put(id, Set.copyOf(answer.heard()));
+              receivedFrom.put(id, Set.copyOf(answer.heard())); // the nodes whose probes arrived
               stoppedTasks.put(id, answer.ended());
               if (encrypted && answer.encryption() != null) {
                 encryption.put(id, answer.encryption());
@@ -154,6 +154,7 @@ final class PathCheck {
     faults.addAll(results.faults());
     Map<String, String> names = new HashMap<>();
     networks.forEach(network -> names.put(network.id(), network.name()));
+    // Omits the broken paths to tasks that one of the faults already explains.
     return new Findings(
         faults,
         results.closedPorts(),

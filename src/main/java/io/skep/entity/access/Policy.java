@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role-based access policy of the API; see {@code docs/access.md}. A subject is a client's
- * name. A rule is written as {@code verbs:kinds[:labels]}.
+ * name. A rule is written as {@code verbs:kinds[:labels]}. It "covers" an action if it matches all
+ * objects that the action may concern, and "overlaps" it if it matches at least one.
  *
  * @param ca the CA for API certificates; null while access control is off
  * @param roles the rules of each role that is not built in
@@ -76,7 +77,6 @@ public record Policy(
             .toList());
   }
 
-  /** Returns the rights of a role; none if there is no such role. */
   public Rights rightsOfRole(String role) {
     return new Rights(BUILT_IN_ROLES.getOrDefault(role, roles.getOrDefault(role, List.of())));
   }

@@ -92,7 +92,6 @@ public record Node(
     return NodeState.DISCONNECTED.is(status.state());
   }
 
-  /** Whether the node's availability lets it take new tasks. */
   public boolean isActive() {
     return Availability.ACTIVE.is(spec.availability());
   }

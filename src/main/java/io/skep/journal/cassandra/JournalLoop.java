@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Cassandra journal's thread. It reads the log while another manager is the leader, and writes
- * it while this one is.
+ * it while this one is. A new leader takes over the log by opening a new term in Cassandra, which
+ * fences (locks out) earlier writers.
  *
  * <p>Steps run one after the other. A step that fails because Cassandra does not respond is
  * repeated until it succeeds or this manager is no longer the leader. So the result of each step is
@@ -45,11 +46,11 @@ final class JournalLoop implements Runnable {
   private @Nullable Batch batch;
   private long openTerm; // the term in which this manager writes the log; 0 if none
   private Election openTermElection = Election.NONE;
-  private Election fencedElection = Election.NONE; // the last one whose fencing was logged
+  private Election fencedElection = Election.NONE; // last election with a fencing warning
   private long lastCheckNanos;
   private boolean keyspaceVerified;
 
-  /** Whether the next batch was already waiting when the last one was committed. */
+  /** Whether a batch was waiting at the last commit; its commit may then skip a check for loss. */
   private boolean nextBatchWasQueued;
 
   private volatile Election elected = Election.NONE;
@@ -80,8 +81,9 @@ final class JournalLoop implements Runnable {
   record Connection(Tables tables, LogTakeover takeover, Committer committer) {}
 
   /**
-   * Detects that Cassandra has lost events. The local tail is a copy of the newest rows on this
-   * disk; {@code reportWait} is how long other managers need after an outage to report a loss.
+   * Detects that Cassandra has lost events: the guard compares Cassandra with the local tail, a
+   * copy of the newest rows on this disk. Other managers need {@code reportWait} after an outage to
+   * report a loss.
    */
   record LossDetection(LocalTail localTail, LogGuard guard, Supplier<Duration> reportWait) {}
 
@@ -264,7 +266,7 @@ final class JournalLoop implements Runnable {
     rows.forEach(row -> leadership.observeTerm(row.term()));
   }
 
-  /** An unconfirmed loss is verified before it is announced, to learn its extent. */
+  /** Reports a confirmed loss. A suspected one goes to the guard first, to learn its extent. */
   private void onEventsLost(EventsLostException cause) {
     if (cause.isConfirmed()) {
       onStepFailed(cause);

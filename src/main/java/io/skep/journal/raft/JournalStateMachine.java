@@ -66,7 +66,7 @@ final class JournalStateMachine extends BaseStateMachine {
     /** This member was removed from the group and has stopped. */
     void onRemoved();
 
-    /** The leader is missing entries that the store has, so its entries are rejected. */
+    /** The leader lacks entries that this member has applied, so its entries are rejected. */
     void onDiverged();
 
     /** The disk of the Raft log or the store has failed. No more entries are applied. */
@@ -86,10 +86,7 @@ final class JournalStateMachine extends BaseStateMachine {
             });
   }
 
-  /**
-   * Whether to pass a leader's request on to Ratis. Always false once a leader was found to be
-   * missing entries that this member has applied (see {@link Divergence}).
-   */
+  /** Whether to pass a leader's request on to Ratis; never again after {@code onDiverged}. */
   boolean mayAppend(AppendEntriesRequestProto request) {
     // Read the store before the term: a leader of that term or later must have all stored entries.
     if (!hasDiverged

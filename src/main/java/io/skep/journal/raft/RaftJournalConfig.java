@@ -38,13 +38,12 @@ public record RaftJournalConfig(
   }
 
   /**
-   * Limits of the journal.
+   * Limits of the journal. Writes are refused if the disk has less than {@code minFreeBytes}.
    *
    * @param electionTimeout the minimum time without a message from the leader before an election
    * @param entryBytes the maximum size of a group commit
    * @param waitingBytes the maximum size of all waiting writes
    * @param checkpointBytes how much is logged between two checkpoints (Raft snapshots)
-   * @param minFreeBytes writes are refused if the disk has less free space
    */
   public record Limits(
       Duration electionTimeout,
@@ -86,7 +85,7 @@ public record RaftJournalConfig(
 
   public static RaftJournalConfig standalone(Path dir, String node, Limits limits) {
     return new RaftJournalConfig(
-        // founds a new group
+        // FOUND means to create a new Raft group.
         dir, node, GroupConfig.Start.FOUND, Optional.empty(), Optional.empty(), limits, false);
   }
 
@@ -100,7 +99,6 @@ public record RaftJournalConfig(
         dir, node, start, listen, Optional.of(swarmKey), limits, hasDiskReserve);
   }
 
-  /** Returns a copy that reserves disk space, see {@link SwarmJournal#releaseDiskReserve}. */
   public RaftJournalConfig withDiskReserve() {
     return new RaftJournalConfig(dir, node, start, listen, key, limits, true);
   }

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gets images onto nodes, by a pull or by node-to-node transfers that an {@link ImageDelivery}
- * plans. Pinned images (named by ID, in no registry) must be transferred. Blocks. Thread-safe.
+ * plans. Pinned images (named by ID, in no registry) must be transferred. The {@code job} is the
+ * leader's background activity: it gives the swarm's state and Raft term. Blocks. Thread-safe.
  */
 record ImageDistributor(NodeJob job, NodeClient nodes) {
   private static final Principal PRINCIPAL = Principal.system("image-sender");
@@ -50,9 +51,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
   private static final int MAX_PULL_ATTEMPTS = 60;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-  /**
-   * Why a node lacks an image: permanent if it tried and failed, not if it may only be restarting.
-   */
+  /** Why a node lacks an image. Permanent if the node tried and failed, not if it was silent. */
   record ImageFailure(String reason, boolean permanent) {}
 
   /** Ensures that the node has the task's image; returns the failure, or empty on success. */
@@ -118,7 +117,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
     return new AgentAnswer.Pulled(true).equals(retain(node, image, "").answer());
   }
 
-  /** Asks the node to keep the image if it has it. A non-empty failure fails its waiting tasks. */
+  /** Asks the node to keep the image if present. A non-empty failure fails tasks that await it. */
   Reply<AgentAnswer.Pulled> retain(NodeId node, PinnedImage image, String failure) {
     return nodes.ask(node, new AgentQuestion.KeepImage(image, failure), REPLY_TIMEOUT);
   }
@@ -156,7 +155,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
                         delivery.recordFailure(
                             route,
                             PlainText.shortened(PlainText.line(outcome.error()), 500),
-                            outcome.failedOn() == null);
+                            outcome.failedOn() == null); // transient if neither node is at fault
                       }
                     });
       }

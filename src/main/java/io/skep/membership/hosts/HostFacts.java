@@ -37,7 +37,6 @@ public record HostFacts(String userAndHost, Map<String, List<String>> values) {
     values = Map.copyOf(values);
   }
 
-  /** Reads lines that each have a name, a space and a value. */
   public static HostFacts parse(String login, String lines) {
     return new HostFacts(
         login,
@@ -49,7 +48,7 @@ public record HostFacts(String userAndHost, Map<String, List<String>> values) {
                 Collectors.groupingBy(
                     parts -> parts[0],
                     Collectors.mapping(
-                        parts -> PlainText.line(parts[1].strip()),
+                        parts -> PlainText.line(parts[1].strip()), // escapes control characters
                         Collectors.toUnmodifiableList()))));
   }
 

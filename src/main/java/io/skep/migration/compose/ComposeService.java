@@ -34,7 +34,7 @@ final class ComposeService {
   private final ObjectNode remaining;
   private final ObjectNode service = JsonNodeFactory.instance.objectNode();
 
-  /** Declares the objects that a service uses, and returns their keys in the file. */
+  /** Declares the objects that a service uses at the file's top level, and returns their keys. */
   interface Declarations {
     String network(JsonNode attachment);
 
@@ -80,7 +80,6 @@ final class ComposeService {
         || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
   }
 
-  /** The paths of the fields that were not translated. */
   List<String> lostFields() {
     return lostFields("", remaining).toList();
   }

@@ -11,10 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm's record of one local volume on one host. It is the current copy for the slots (service
- * replicas) whose data lives on this host, and an old copy for its other users.
+ * The swarm's record of one local volume on one host. Its {@code users} are the slots (service
+ * replicas) that have mounted it. For each, it is either the current copy of its data or an old
+ * one.
  *
- * @param original the volume's name before a move renamed it; empty if it was not renamed
+ * @param original the volume's name before a move between nodes renamed it; else empty
  * @param owner the labels of the service that used it last, for access control
  * @param currentSince the index of the event that last made it a slot's current copy
  * @param version the index of the last event that changed this record
@@ -55,7 +56,6 @@ public record VolumeRecord(
       secondWriters = List.copyOf(secondWriters);
     }
 
-    /** Returns the content of a volume that its node has not reported yet. */
     public static Content of(CopyState state) {
       return new Content("", state, "", List.of(), List.of());
     }
@@ -79,7 +79,7 @@ public record VolumeRecord(
 
     /** Whether the ID belongs to a previous volume that has been, or may have been, replaced. */
     public boolean isPreviousId(String other) {
-      // GIVEN_UP: the data was lost, and tasks may start without it.
+      // After invalidated(), the first former ID may still be current. GIVEN_UP: the data is lost.
       boolean isInvalidated = id.isEmpty() && state != CopyState.GIVEN_UP;
       return !other.isEmpty() && formerIds.indexOf(other) >= (isInvalidated ? 1 : 0);
     }
@@ -102,7 +102,6 @@ public record VolumeRecord(
     owner = Immutable.sortedOrEmpty(owner);
   }
 
-  /** Returns the record of a volume about which nothing is known yet. */
   public static VolumeRecord of(String name, DataHost host) {
     return new VolumeRecord(
         name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null, null);

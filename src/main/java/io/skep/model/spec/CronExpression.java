@@ -52,6 +52,7 @@ final class CronExpression {
     months = CronField.MONTH.values(fields.get(4));
     Predicate<LocalDate> ofWeek = CronDays.parseDaysOfWeek(fields.get(5));
     fixedTime = !isWildcard(fields.get(1)) && !isWildcard(fields.get(2));
+    // If both day fields are restricted, a day needs to match only one of them.
     boolean eitherInCron = !isWildcard(fields.get(3)) && !isWildcard(fields.get(5));
     boolean eitherByLegacyRule =
         !hasSeconds && !EVERY_DAY.contains(fields.get(3)) && !EVERY_DAY.contains(fields.get(5));
@@ -62,10 +63,8 @@ final class CronExpression {
 
   /**
    * Parses one or more expressions, as in {@code 0 9 * * * || 30 17 * * *} or the equivalent {@code
-   * 0|30 9|17 * * *}. Throws {@link IllegalArgumentException} if the text is invalid.
-   *
-   * @param legacyDayRule whether to combine the two day fields as Skep 0.2.0 did, instead of as
-   *     cron
+   * 0|30 9|17 * * *}. Throws {@link IllegalArgumentException} if the text is invalid. With {@code
+   * legacyDayRule}, the two day fields are combined as in Skep 0.2.0, not as in cron.
    */
   static List<CronExpression> parse(String text, boolean legacyDayRule) {
     List<CronExpression> all = new ArrayList<>();

@@ -52,8 +52,8 @@ public final class LocalVolumes {
   }
 
   /**
-   * Returns the local volumes and writable host paths, which the {@link DataHosts} label ties to a
-   * host. Without that label, a host path ties a task to no host: it may be on shared storage.
+   * Returns the local volumes and writable host paths. A host path may be on shared storage, so it
+   * ties a task to a host only if the service's {@link DataHosts} label names that host.
    */
   public static List<String> volumesAndWritablePaths(TaskSpec spec) {
     return sources(
@@ -101,7 +101,7 @@ public final class LocalVolumes {
   private static boolean isLocal(Mount mount) {
     String source = mount.source();
     VolumeOptions options = mount.volumeOptions();
-    LogDriver driver = options == null ? null : options.driverConfig(); // the volume driver
+    LogDriver driver = options == null ? null : options.driverConfig(); // any kind of driver
     return "volume".equalsIgnoreCase(mount.type())
         && source != null
         && !source.isEmpty()

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * A reason to copy a pinned image (one that is named by its ID and is in no registry) between
- * nodes. Images are copied for no other reason.
+ * nodes. Images are copied for no other reason. An object's {@code desiredIndex} is the log index
+ * of the event that last changed its spec; a task is "wanted" if it should run.
  */
 public sealed interface ImageNeed {
   PinnedImage image();

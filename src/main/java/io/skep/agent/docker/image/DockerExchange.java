@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * Reads the store's files directly if they are visible, and otherwise uses the API.
  *
  * <p>A {@link PinnedImage} comes from no registry; it is identified by its config digest and stored
- * under a special tag. A {@link BuildTag} names a build that may not be deployed yet. Thread-safe.
+ * under a special "pinned" tag. A {@link BuildTag} names a build that may not be deployed yet. Both
+ * kinds of tag are "private". Access control checks image names, not IDs. Thread-safe.
  */
 public final class DockerExchange implements ImageExchange {
   private static final Logger LOG = LoggerFactory.getLogger(DockerExchange.class);
@@ -167,7 +168,7 @@ public final class DockerExchange implements ImageExchange {
     }
   }
 
-  /** Whether the image came from a registry. With containerd, built images have digests too. */
+  /** Whether the image was pulled. With containerd, built images have RepoDigests too. */
   private boolean isPulled(JsonNode image) {
     Optional<Path> blobs = store().directory().map(ImageDirectory::blobs);
     try {
@@ -189,8 +190,8 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /**
-   * Returns the name by which to run an image. One with only pinned or build tags cannot be run by
-   * its ID, a digest or such a tag, because that would bypass the access check on its name.
+   * Returns the name by which to run an image. An image with only private tags cannot be run by its
+   * ID, a digest or such a tag, because that would bypass the access check on its name.
    */
   public String runnableName(String reference) {
     Optional<PinnedImage> pinned = PinnedImage.of(reference);
@@ -203,8 +204,8 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /**
-   * Whether the reference resolves to an image with only pinned or build tags. Digests are checked
-   * only with containerd, because the classic store has them only for pulled images.
+   * Whether the reference resolves to an image with only private tags. Digests are checked only
+   * with containerd, because the classic store has them only for pulled images.
    */
   private boolean isPrivate(String reference) {
     boolean mayBePrivate =
@@ -222,7 +223,7 @@ public final class DockerExchange implements ImageExchange {
     return PinnedImage.isTag(tag) || BuildTag.matches(tag);
   }
 
-  /** Adds the pinned tag if the image is here by name. An ID is not enough: access is by name. */
+  /** Adds the pinned tag if the image is here under its name, a build tag, or in a container. */
   @Override
   public boolean pin(PinnedImage image) {
     if (hasPinnedTag(image)) {

@@ -22,8 +22,7 @@ import java.util.Set;
  * connection's packets to its first destination, so entries for endpoints that are gone must be
  * flushed, or their clients would hang. Comparing two of these snapshots shows which to flush.
  *
- * @param targets the addresses in each network; {@link NetworkEngine#MESH_NETWORK_ID} stands for
- *     the mesh
+ * @param targets the addresses by network ID; the routing mesh counts as a network
  * @param udpPorts the published UDP ports that have a ready task
  */
 public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet udpPorts) {
@@ -46,7 +45,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     UDP,
     /** Also unanswered connections. Established ones stay, as a silent node may return. */
     UDP_AND_UNANSWERED,
-    /** UDP flows that began before the service had a task, and so were never translated. */
+    /** UDP flows that began before the service had a task, and so were never DNATed. */
     UNTRANSLATED_UDP;
 
     boolean covers(Connection connection) {

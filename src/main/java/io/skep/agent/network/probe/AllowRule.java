@@ -11,12 +11,8 @@ import java.util.stream.Stream;
 /**
  * A rule that accepts packets, printable for each kind of firewall. Suggested to the operator when
  * the host's firewall drops a {@link FirewallProbe} (a test packet). An empty string or 0 matches
- * any.
- *
- * @param hook such as {@code input} or {@code forward}
- * @param in the input device; may end with the wildcard {@code *}
- * @param out the output device
- * @param port the destination port
+ * anything. {@code hook} is a netfilter hook; {@code in} and {@code out} are devices, and may end
+ * with the wildcard {@code *}; {@code port} is the destination port.
  */
 record AllowRule(
     String hook, String in, String out, State state, String source, String protocol, int port) {
@@ -44,6 +40,7 @@ record AllowRule(
                           forward(to.device(), bridge, State.ESTABLISHED)))
               .filter(rule -> canMatchState || rule.state() == State.ANY)
               .toList();
+      // Routing mesh traffic, straight from a client or forwarded by another node.
       case MESH_FROM_CLIENT, MESH_FROM_NODE ->
           canMatchState ? dnatRules() : statelessPortRules(probe);
       // The tunnel is the WireGuard device of encrypted networks.
@@ -55,8 +52,8 @@ record AllowRule(
 
   /**
    * Returns the rule that exempts a probe from a reverse-path filter, if the nftables rules have
-   * one. The filter would drop it, because the host has no route into an overlay, and routes to a
-   * client behind another node only by the packet's mark.
+   * one. The filter would drop the probe: the host has no route into an overlay network, and it
+   * routes to a routing mesh client that came through another node only by the packet's fwmark.
    */
   static Optional<AllowRule> reversePathExemption(FirewallProbe probe, String rules) {
     boolean bridged = probe.kind() == TrafficKind.OVERLAY && rules.contains("fib saddr .");
@@ -132,7 +129,6 @@ record AllowRule(
         formatIfSet("to any port " + port + " proto %s", protocol));
   }
 
-  /** Quotes a string for the shell, if necessary. */
   static String shellQuoted(String text) {
     return text.matches("[A-Za-z0-9_.+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
