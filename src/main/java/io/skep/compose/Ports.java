@@ -25,7 +25,7 @@ final class Ports {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?");
   private static final Set<String> ALL_INTERFACES = Set.of("0.0.0.0", "::");
 
-  private final Project project;
+  private final Project project; // the file; its Values record errors instead of throwing
   private final PortClaims claims;
   private int count;
 
@@ -86,7 +86,7 @@ final class Ports {
       published.refuse("a port up to " + MAX_PORT + ", or a range such as 8000-8009");
       return List.of();
     }
-    // Since Skep 0.5, one port of a range is published, as in Compose.
+    // With the Compose rules of Skep 0.5 and later, only one port of a range is published.
     if (last > first && project.usesV05Rules()) {
       OptionalLong chosen = claims.choose(service, item, first, last);
       if (chosen.isEmpty()) {
@@ -115,7 +115,7 @@ final class Ports {
         .limits()
         .getFirst()
         .scope()
-        .equals(PublishScope.NONE)) {
+        .equals(PublishScope.NONE)) { // the scope of a label with an invalid address
       address.refuse("an IP address such as 127.0.0.1");
     }
     return Set.of(text);

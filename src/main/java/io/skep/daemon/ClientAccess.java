@@ -50,7 +50,7 @@ import java.util.concurrent.Executor;
 /**
  * Wires up client access to the API: authentication, access control, the request log, the
  * dashboard, and proxying to other nodes' engines. A {@link ManagerGate} forwards requests to the
- * leader.
+ * leader. The leader passes queries and tunnel requests on to the nodes' agents.
  */
 final class ClientAccess {
   private final SwarmHost host;
@@ -87,11 +87,11 @@ final class ClientAccess {
     new AccessRoutes(gate).addInternal(routes);
     routes.post(
         EngineTunnels.REQUEST_PATH, gate.onLeader(request -> tunnels(host).notifyNode(request)));
-    usageQueries(gate, host).addTo(routes);
-    new NodeInventories(gate).addTo(routes);
-    new VolumeSurveys(gate).addTo(routes);
+    usageQueries(gate, host).addTo(routes); // resource usage
+    new NodeInventories(gate).addTo(routes); // nodes' volumes, paths, ports and containers
+    new VolumeSurveys(gate).addTo(routes); // the state of nodes' local volumes
     ImageQueries.addTo(routes, gate);
-    new RunLeaderRequests(gate, host::runLeases).addTo(routes);
+    new RunLeaderRequests(gate, host::runLeases).addTo(routes); // one-off tasks (skep run)
   }
 
   private static UsageQueries usageQueries(ManagerGate gate, SwarmHost host) {
@@ -116,7 +116,7 @@ final class ClientAccess {
     new OverviewRoute(gate, identities, threads).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new TimelineRoute(gate).addTo(routes);
-    new RunsRoute(gate, threads).addTo(routes);
+    new RunsRoute(gate, threads).addTo(routes); // the recent runs of a job
     Duration interval = UsageSettings.of(settings.all()).interval();
     new UsageRoutes(gate, usageQueries(gate, host), identities::rights, interval, threads)
         .addTo(routes);

@@ -51,8 +51,8 @@ final class ConditionDebouncer {
   }
 
   /**
-   * Adds a condition that the leader has observed to the node's next reports. If several hosts
-   * claim the node's identity, the condition keeps naming the first.
+   * Adds a condition that the leader has observed to the node's next reports. If several other
+   * hosts use the node's identity, the condition keeps the address of the first.
    */
   void observe(NodeId id, NodeCondition condition, long now) {
     observations.merge(

@@ -12,7 +12,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256-GCM with one key.
+ * AES-256-GCM with one key: {@code seal} encrypts, {@code open} decrypts.
  *
  * <p>An encrypted payload consists of the key's number (1 byte), the nonce (12), the ciphertext and
  * its tag (16). The nonce is a 7-byte random number chosen at each start, followed by a 5-byte

@@ -80,9 +80,7 @@ final class EventManifests {
     return found;
   }
 
-  /**
-   * Lists a kind's event types. Raft terms have none; the journal serializes their event itself.
-   */
+  /** Lists a kind's event types. TERM (a Raft term) has none: the journal serializes its event. */
   static Stream<Map.Entry<Class<?>, Manifest>> ofKind(EntityKind kind) {
     return switch (kind) {
       case SWARM ->
@@ -100,6 +98,7 @@ final class EventManifests {
               entry(ClusterEvent.JoinPassUsed.class, "join-pass-used", 1),
               entry(ClusterEvent.JoinPassRevoked.class, "join-pass-revoked", 1),
               entry(ClusterEvent.UpgradeFinished.class, "upgrade-finished", 1),
+              // An operator chose a newer release's default settings.
               entry(ClusterEvent.DefaultsAdopted.class, "defaults-adopted", 1));
       case NODE ->
           Stream.of(
@@ -124,7 +123,7 @@ final class EventManifests {
               entry(TaskEvent.TaskCreated.class, "task-created", 1),
               entry(TaskEvent.TaskAssigned.class, "task-assigned", 1),
               entry(TaskEvent.TaskStatusChanged.class, "task-status-changed", 1),
-              entry(TaskEvent.TaskDesired.class, "task-desired", 1),
+              entry(TaskEvent.TaskDesired.class, "task-desired", 1), // A new desired state.
               entry(TaskEvent.TaskRemoved.class, "task-removed", 1));
       case SECRET ->
           Stream.of(
@@ -152,7 +151,7 @@ final class EventManifests {
               entry(SubscriptionEvent.RedeliveryStarted.class, "redelivery-started", 1),
               entry(SubscriptionEvent.RedeliveryFinished.class, "redelivery-finished", 1),
               entry(SubscriptionEvent.SubscriptionRemoved.class, "subscription-removed", 1));
-      case VOLUME -> // CSI volumes. Returned: some of a node's tasks are done; vacated: all are.
+      case VOLUME -> // CSI. Returned: some tasks on a node are done with it; vacated: all are.
           Stream.of(
               entry(VolumeEvent.VolumeCreated.class, "volume-created", 1),
               entry(VolumeEvent.VolumeProvisioned.class, "volume-provisioned", 1),
@@ -168,10 +167,10 @@ final class EventManifests {
               entry(VolumeEvent.VolumeNodeGone.class, "volume-node-gone", 1),
               entry(VolumeEvent.VolumeFailed.class, "volume-failed", 1),
               entry(VolumeEvent.VolumeSuspended.class, "volume-suspended", 1),
-              // Lost events may have attached it to other nodes.
+              // Lost events may have attached the volume to other nodes.
               entry(VolumeEvent.VolumeDoubted.class, "volume-doubted", 1),
               entry(VolumeEvent.VolumeDeleting.class, "volume-deleting", 1),
-              entry(VolumeEvent.VolumeForgotten.class, "volume-forgotten", 1),
+              entry(VolumeEvent.VolumeForgotten.class, "volume-forgotten", 1), // Removed by force.
               entry(VolumeEvent.VolumeRemoved.class, "volume-removed", 1));
       case DEPLOYMENT ->
           Stream.of(
@@ -186,17 +185,20 @@ final class EventManifests {
               entry(MoveEvent.DataCopied.class, "data-copied", 1),
               entry(MoveEvent.CopyVerified.class, "copy-verified", 1),
               entry(MoveEvent.DataMoved.class, "data-moved", 1),
-              entry(MoveEvent.OldCopyKept.class, "old-copy-kept", 1),
+              entry(MoveEvent.OldCopyKept.class, "old-copy-kept", 1), // Under a new name.
               entry(MoveEvent.DrainBegun.class, "drain-begun", 1),
               entry(MoveEvent.MoveAbandoned.class, "move-abandoned", 1),
               entry(MoveEvent.CopyDiscarded.class, "copy-discarded", 1),
-              entry(MoveEvent.MoveForgotten.class, "move-forgotten", 1));
-      case DATA -> // Findings and decisions about local volumes.
+              entry(MoveEvent.MoveForgotten.class, "move-forgotten", 1)); // Ended by a restore.
+      // Local volumes. Given up: tasks may start with an empty one; dropped: no longer tracked. A
+      // slot (replica) is released to start without its data, or returned to an older copy of it.
+      case DATA ->
           Stream.of(
               entry(DataEvent.VolumeSeen.class, "local-volume-seen", 1),
               entry(DataEvent.VolumeLost.class, "local-volume-lost", 1),
               entry(DataEvent.VolumeGivenUp.class, "local-volume-given-up", 1),
               entry(DataEvent.VolumeDropped.class, "local-volume-dropped", 1),
+              // Several containers run the same program on one volume.
               entry(DataEvent.SecondWritersSeen.class, "second-writers-seen", 1),
               entry(DataEvent.SlotReleased.class, "slot-released", 1),
               entry(DataEvent.SlotsReturned.class, "slots-returned", 1),
@@ -204,7 +206,7 @@ final class EventManifests {
       case REQUEST ->
           Stream.of(
               entry(RequestEvent.RequestBegun.class, "request-begun", 1),
-              entry(RequestServed.class, "request-served", 1),
+              entry(RequestServed.class, "request-served", 1), // An audit record.
               entry(RequestEvent.RequestAnswered.class, "request-answered", 1));
       case REFUSAL -> Stream.of(entry(CommandRefused.class, "command-refused", 1));
       case ACCESS ->
@@ -221,12 +223,14 @@ final class EventManifests {
               entry(AccessEvent.RequestRejected.class, "request-rejected", 1),
               entry(AccessEvent.ApprovalWithdrawn.class, "approval-withdrawn", 1),
               entry(AccessEvent.ApprovalUsed.class, "approval-used", 1),
+              // Valid again, as the engine refused the approved request.
               entry(AccessEvent.ApprovalReturned.class, "approval-returned", 1));
       // Audit records of exec, attach and the like.
       case EXEC -> Stream.of(entry(ContainerEntered.class, "container-entered", 1));
       case HISTORY ->
           Stream.of(
               entry(HistoryRemoved.class, "history-removed", 1),
+              // A snapshot that replaces archived events.
               entry(StateRecorded.class, "state-recorded", 1),
               entry(HistoryArchived.class, "history-archived", 1));
       case TERM -> Stream.empty();

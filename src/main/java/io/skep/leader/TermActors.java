@@ -42,17 +42,14 @@ public final class TermActors {
       Decrypter decrypter,
       Function<Term, List<Duty<?>>> duties) {}
 
-  /**
-   * The settings of the leader: how long an entity stays in memory without commands, and how many
-   * commands may wait for one entity or lock.
-   */
+  /** The leader's settings; {@code maxQueuedCommands} may wait for one entity or lock. */
   public record Settings(
       Duration entityIdleTimeout, int maxQueuedCommands, Duration commandTimeout, Limits limits) {}
 
   /**
-   * Creates the behavior for one term; it stops if the entities stop, as no duty works without
-   * them. Points {@code leaderCommands} at this term's entities, and passes the listener the
-   * running duties when they start, and null when they stop.
+   * Creates the behavior for one term; it stops if the entities stop, as no control loop works
+   * without them. Points {@code leaderCommands} at this term's entities. The listener receives the
+   * running control loops when they start, and null when they stop.
    */
   public static Behavior<Void> create(
       Dependencies dependencies,
@@ -77,8 +74,8 @@ public final class TermActors {
                   dependencies.settings().limits());
           RunningDuties duties =
               RunningDuties.start(context, dependencies.duties().apply(term), term.clock());
-          leaderCommands.setTarget(term.commandsWithTimeout()); // commands with a timeout
-          duties.open();
+          leaderCommands.setTarget(term.commandsWithTimeout());
+          duties.open(); // connects the control loops to the other components
           dutiesListener.accept(duties);
           return Behaviors.receive(Void.class)
               .onSignal(
@@ -120,7 +117,7 @@ public final class TermActors {
             journal.log()::lastIndex,
             () -> journal.whyUnavailable().map(Throwable::getMessage),
             settings.limits(),
-            dependencies.clock()::stamp),
+            dependencies.clock()::stamp), // adds the clock's offset to event metadata
         managers -> journal.managers().isQuorum(member -> managers.test(new NodeId(member))),
         settings.maxQueuedCommands());
   }

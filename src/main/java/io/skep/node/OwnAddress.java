@@ -41,7 +41,7 @@ public final class OwnAddress {
   private final Path folder;
   private volatile Stored stored;
 
-  /** The file's JSON; {@code managers} are control addresses that the operator has given. */
+  /** The file's JSON; {@code managers} are the managers' addresses as given by the operator. */
   record Stored(Map<AddressUse, AddressSource> sources, List<String> managers) {
     Stored {
       sources = Map.copyOf(sources);
@@ -102,7 +102,6 @@ public final class OwnAddress {
     }
   }
 
-  /** Stores how these addresses were chosen. */
   public synchronized void recordSources(Map<AddressUse, AddressSource> sources)
       throws IOException {
     store(sources, stored.managers());
@@ -124,14 +123,14 @@ public final class OwnAddress {
     }
   }
 
-  /** Returns the uses whose address this host should have but does not. */
+  /** Returns the uses (advertised, listen, data path) whose address is missing from this host. */
   public List<AddressUse> missing(SwarmState state) {
     return Stream.of(AddressUse.values())
         .filter(use -> use.addressIn(state).filter(it -> isMissing(use, it)).isPresent())
         .toList();
   }
 
-  /** A listen address must always be local; the others may belong to a NAT router. */
+  /** A listen address must be local; a fixed one that the host never had may be a NAT router's. */
   private boolean isMissing(AddressUse use, String address) {
     return (use == AddressUse.LISTEN || stored.sourceOf(use).expects(address)) && !isLocal(address);
   }
@@ -186,7 +185,6 @@ public final class OwnAddress {
     return next;
   }
 
-  /** The control addresses of managers that the operator has given. */
   public List<String> givenManagers() {
     return stored.managers();
   }

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node needs to run a task besides its spec; sent as JSON with the assignment.
  *
- * @param hostname the node's, as are {@code os} and {@code architecture}
+ * @param hostname the node's hostname; {@code os} and {@code architecture} are the node's too
  * @param payloads the secrets and configs that the task refers to; the agent never stores them
  * @param networksNotCarried the names of the task's overlay networks, for older nodes, which run
  *     the container without them
  * @param networks the networks that the node creates itself, for as long as it has a task in them
  * @param overlays the task's attachments to overlay networks; older nodes ignore them
- * @param devices whether the leader authorizes the devices in the task's labels; older leaders did
- *     not check who set those labels
+ * @param devices whether the node may pass through the devices that the task's labels name; older
+ *     leaders did not check who set those labels, and never send true
  * @param volumes the cluster volumes that the scheduler has chosen for the task's mounts
  * @param drivers the progress of fetching secrets from driver plugins; null if the task needs none
- * @param options like {@code devices}, for the task's extra container options
+ * @param options like {@code devices}, for the container options that the task's labels name
  * @param homes until the task has a container: the mount sources whose data the swarm believes to
  *     be on this host
  * @param required those {@code homes} that must exist, because a task wrote to them under an
  *     earlier node ID. That node may have been another host with the same name and address.
- * @param localVolumes until the task runs: the records of the volumes that it may mount here, or
- *     null. Below version 5 of the storage format, swarms set {@code homes} and {@code required}.
+ * @param localVolumes until the task runs: the volumes that it expects to find here, or null. If
+ *     the swarm's storage format is below 5, {@code homes} and {@code required} are set instead.
  * @param asCompose whether the task has Docker Compose semantics, in a swarm with {@link
  *     io.skep.model.Default#COMPOSE_CONTAINERS}
  * @param ownAddress whether the service's name resolves to the task's own address, and so needs no

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * are heaps, which store their sort keys.
  */
 final class SpreadTree {
-  /** A node with its sort keys; the order is that of {@link Scheduler#rank}. */
+  /** A node with its sort keys, in the order of {@link Scheduler#rank}; position breaks ties. */
   private static final class Candidate implements Comparable<Candidate> {
     private final NodeInfo node;
     private final int penalty;
@@ -85,7 +85,7 @@ final class SpreadTree {
       return best == null ? candidates.poll() : best.take();
     }
 
-    /** Updates the branches on the path of the last {@link #take}, which still head their heaps. */
+    /** Counts the placed task in the branches of the last {@link #take}, which head their heaps. */
     private void putBack(Candidate candidate, boolean hasCapacity) {
       tasks++;
       Branch best = available.poll();
@@ -114,7 +114,7 @@ final class SpreadTree {
   /**
    * Creates the tree for a group of tasks, from {@code all} nodes in the order that breaks ties.
    *
-   * @param penalty the number of recent failures; nodes with a lower one are preferred
+   * @param penalty a node's number of recent task failures; nodes with fewer are preferred
    * @param preferred a node that wins among those with equally many tasks of the service
    */
   static SpreadTree of(
@@ -128,7 +128,7 @@ final class SpreadTree {
     ServiceId service = group.service();
     int position = 0;
     for (NodeInfo node : all) {
-      int serviceTasks = node.spreadCountOf(service);
+      int serviceTasks = node.spreadCountOf(service); // its active tasks; 0 on a drained node
       Branch leaf = tree.leafFor(node, labels, serviceTasks);
       if (filters.fits(node)) {
         leaf.candidates.add(

@@ -44,7 +44,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .toList();
   }
 
-  /** Returns the move that has yet to change this volume on this node. */
+  /** Returns the move in progress that has yet to change this volume on this node. */
   public Optional<MoveId> pendingMoveOf(NodeId node, String volume) {
     return underWay.entrySet().stream()
         .filter(each -> each.getValue().value().claims(node, volume))
@@ -143,9 +143,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         Objects.requireNonNullElse(node.status().address(), ""));
   }
 
-  /**
-   * Applies a move event. Tasks must stop after {@code DataCopied}, so it is a new desired state.
-   */
+  /** Applies a move event. {@code DataCopied} changes the desired state, as tasks must stop. */
   static SwarmView apply(SwarmView view, LoggedEvent logged, MoveEvent event) {
     Moves moves = view.shared().moves();
     MoveId id = new MoveId(logged.id());

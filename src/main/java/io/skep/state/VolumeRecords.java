@@ -16,9 +16,9 @@ import org.pcollections.PMap;
 import org.pcollections.PSet;
 
 /**
- * The records of all local volumes that services have used, one for each volume and node. {@link
- * DataHomes} says which node has the current data (the "home") of each slot (replica), and {@link
- * LocalData} joins the two.
+ * The records of all local volumes that services have used, one for each volume and node. A
+ * record's users are the slots (replicas) that have mounted it. {@link DataHomes} says which node
+ * has the current data (the "home") of each slot, and {@link LocalData} joins the two.
  *
  * @param byName the records by volume name and node
  * @param namesByService the names of the volumes that each service has used on any node
@@ -37,7 +37,6 @@ public record VolumeRecords(
         .toList();
   }
 
-  /** Returns the records of the volumes that this service has used, sorted by name and node. */
   public List<VolumeRecord> of(String service) {
     return namesByService.getOrDefault(service, HashTreePSet.empty()).stream()
         .flatMap(name -> named(name).values().stream())
@@ -76,8 +75,8 @@ public record VolumeRecords(
   }
 
   /**
-   * Adds a record for each named volume that only {@code homes} knows. Needed because the state
-   * snapshots with which older releases replaced pruned events contain no volume records.
+   * Adds a record for each volume that only {@code homes} knows. Needed because the state snapshots
+   * with which older releases replaced pruned events contain no volume records.
    */
   VolumeRecords withMissingFrom(DataHomes homes) {
     VolumeRecords all = this;

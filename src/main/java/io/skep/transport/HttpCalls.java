@@ -38,7 +38,7 @@ final class HttpCalls {
   private final boolean pooled;
   private volatile Context context;
 
-  /** The TLS context for a revision of the credentials. Pekko pools connections by context. */
+  /** The TLS context for one revision of this node's certificates. Pekko has a pool per context. */
   private record Context(long credentialsRevision, HttpsConnectionContext https) {}
 
   HttpCalls(

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Writes and verifies the contents and attributes of files on the receiving side of a tree copy. If
- * {@code mayChange} is false, it only compares, and fails at the first difference.
+ * Writes and verifies files and their attributes on the receiving side of a tree copy. If {@code
+ * mayChange} is false, it only compares, and fails at the first difference.
  */
 final class ContentReceiver implements AutoCloseable {
   /** The disk space that a new inode is assumed to take. */
   static final int INODE_BYTES = 4096;
 
-  /** Free space is checked after this many bytes, which is less than any disk's reserve. */
+  /** Free space is checked after this many bytes: less than the reserve that a copy leaves free. */
   private static final long SPACE_CHECK_BYTES = 1 << 20;
 
   /** Writeback starts after this many bytes of a file, so that disk and network work together. */
@@ -33,7 +33,7 @@ final class ContentReceiver implements AutoCloseable {
     this.mayChange = mayChange;
   }
 
-  /** Throws if only comparing, or if space is needed and only the engine's reserve is left. */
+  /** Throws if only comparing, or if the disk has only the space reserved for Docker Engine. */
   void checkCanChange(long neededBytes) throws FileException {
     if (!mayChange) {
       throw new FileException("it has changed since the last pass");
@@ -134,7 +134,7 @@ final class ContentReceiver implements AutoCloseable {
     return true;
   }
 
-  /** Receives a symbolic link, FIFO, socket or device: the rest of a {@link Step#NODE}. */
+  /** Receives a symbolic link, FIFO, socket or device: the fields of a {@link Step#NODE}. */
   void receiveSpecialFile(Directory directory, String name, boolean isNew) throws IOException {
     String target = Wire.readText(in);
     long device = in.readLong();

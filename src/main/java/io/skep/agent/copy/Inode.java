@@ -56,6 +56,7 @@ record Inode(Syscalls kernel, long descriptor, boolean isOpen) implements AutoCl
     return new Inode(kernel, kernel.call(Call.OPENAT, AT_FDCWD, procPath(), flags), true);
   }
 
+  /** Returns a C string in separate memory, so that a call can take another string too. */
   private long procPath() {
     return kernel.secondCString("/proc/self/fd/" + descriptor);
   }
@@ -205,7 +206,6 @@ record Inode(Syscalls kernel, long descriptor, boolean isOpen) implements AutoCl
         call, descriptorOrPath(), kernel.cString(name), kernel.bufferAddress(), value.length, 0);
   }
 
-  /** Removes an extended attribute, if it exists. */
   void removeXattr(String name) throws FileException {
     Call call = isOpen ? Call.FREMOVEXATTR : Call.REMOVEXATTR;
     long result = kernel.tryCall(call, descriptorOrPath(), kernel.cString(name), 0, 0, 0);

@@ -32,9 +32,8 @@ public final class EngineCalls implements AutoCloseable {
   }
 
   /**
-   * Runs a short call. The timeout starts when the call does, not while it waits for a permit.
-   * Cancelling the future interrupts the call; on timeout, the future fails with {@link
-   * EngineException} (unavailable).
+   * Runs a short call. The timeout starts once the call has a permit, and fails the future with
+   * {@link EngineException} (unavailable). Cancelling the future interrupts the call.
    */
   public <T> CompletableFuture<T> run(Duration timeout, Callable<T> call) {
     return runWithoutLimits(() -> callWithPermit(permits, timeout, call));
@@ -83,7 +82,6 @@ public final class EngineCalls implements AutoCloseable {
     }
   }
 
-  /** Interrupts all running calls and refuses new ones. */
   @Override
   public void close() {
     closed = true;

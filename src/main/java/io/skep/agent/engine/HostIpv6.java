@@ -29,7 +29,7 @@ public final class HostIpv6 {
   private static final Pattern NON_UPLINKS =
       Pattern.compile("all|default|lo|docker.*|br-[0-9a-f]{12}|veth.*|(ov|vx)[0-9]+|vxm|skep.*");
 
-  /** The node's link-local address on the routing mesh's bridges. */
+  /** The node's link-local address on the routing mesh's bridges; Skep adds it, not the engine. */
   public static final String LINK_LOCAL = "fe80::53";
 
   private static boolean warned;
@@ -103,7 +103,7 @@ public final class HostIpv6 {
     return affected;
   }
 
-  /** Whether the engine gave the mesh bridge IPv6, and so turns forwarding on at startup. */
+  /** Whether the engine gave the routing mesh's bridge IPv6, and so forwards from startup. */
   private static boolean forwardsForMeshBridge() {
     String gatewayAddress =
         IpBlock.text(IpBlock.plus(IpBlock.firstAddress(OverlayNames.MESH_SUBNET6), 1));
@@ -126,7 +126,7 @@ public final class HostIpv6 {
     return HostSysctls.value(sysctlPath("all", FORWARDING)).equals("1");
   }
 
-  /** Whether IPv6 forwarding was off before the swarm needed it. */
+  /** Whether forwarding was off originally, as saved in lines of the form "PATH VALUE". */
   public static boolean wasForwardingOff() {
     return HostSysctls.savedLines().contains(sysctlPath("all", FORWARDING) + " 0");
   }

@@ -26,14 +26,14 @@ import java.util.function.Predicate;
 
 /**
  * Operations on Docker Engine's local volumes and their directories, for one step of a move of
- * volumes to another node. Volumes cannot be renamed, so to "set a volume aside" is to move its
- * files into a new backup volume named {@code NAME.KIND-MOVE}, after the labels below. Blocks.
+ * volumes to another node. Volumes cannot be renamed, so a backup is a new volume that takes over
+ * the files, named {@code NAME.KIND-MOVE} after the labels below. Methods block.
  */
 final class HostVolumes {
-  /** Label of a volume that a move created: the ID of the move. */
+  /** Label on each volume that a move created. Its value is the ID of the move. */
   static final String MOVE_LABEL = "io.skep.move";
 
-  /** Label that says what such a volume holds, such as "moved", "replaced" or "incoming". */
+  /** Label for the origin of such a volume's files, such as "moved", "replaced" or "incoming". */
   static final String KIND_LABEL = "io.skep.move.kind";
 
   /** Label of a backup volume: the name of the original volume. */
@@ -187,7 +187,7 @@ final class HostVolumes {
   String createBackup(String name, String kind, String moveId, Path directory) throws IOException {
     String backup = backupName(name, kind, moveId, countBackups(name, kind, moveId) + 1);
     create(backup, Map.of(), Map.of(MOVE_LABEL, moveId, KIND_LABEL, kind, ORIGINAL_LABEL, name));
-    findMovable(backup);
+    findMovable(backup); // throws if the new volume cannot take the files
     moveIntoVolume(backup, directory);
     return backup;
   }
@@ -210,7 +210,7 @@ final class HostVolumes {
   void remove(String name) throws IOException {
     List<VolumeSurvey.User> users = containersUsing(List.of(name)).getOrDefault(name, List.of());
     for (VolumeSurvey.User user : users) {
-      if (user.running() || user.task().isEmpty()) {
+      if (user.running() || user.task().isEmpty()) { // no task ID: a standalone container
         throw new StepRefusedException(
             "volume " + name + " is in use by the container " + user.container());
       }
@@ -258,7 +258,7 @@ final class HostVolumes {
     if (!hasDirectory(name)) {
       Path created = Files.createDirectory(dataDirectory(name));
       Confinement ids = confinement();
-      if (ids.users().toHostId(0) != 0) {
+      if (ids.users().toHostId(0) != 0) { // the engine remaps root (userns-remap)
         Files.setAttribute(created, "unix:uid", ids.users().toHostId(0));
         Files.setAttribute(created, "unix:gid", ids.groups().toHostId(0));
       }

@@ -77,7 +77,7 @@ record Staging(HostVolumes host, String moveId) {
     return Files.exists(copyDirectory(volume)) && !Trees.isEmpty(copyDirectory(volume));
   }
 
-  /** Where the receiver keeps extra hard links to a copy's files, to reuse them after a rename. */
+  /** Holds extra hard links to a copy's files, so that a file renamed on the sender is reused. */
   Path hardLinkDirectory(String volume) {
     return folder().resolve("pools").resolve(volume);
   }

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 
 /**
  * Rewrites the aliases of task containers, such as {@code web.1}, in a request to this host's
- * Docker Engine, which knows only their IDs and full names. Methods block.
+ * Docker Engine, which knows only their IDs and full names. Also rewrites the name of a stack's
+ * network if a Compose project's leftover bridge has ("shadows") that name. Methods block.
  */
 public record ContainerReferences(ContainerNames names) {
   /** The limit on names resolved in one list, because each may cost a call to the engine. */
@@ -42,7 +43,7 @@ public record ContainerReferences(ContainerNames names) {
     String route = request.head().method() + " " + String.join("/", path);
     switch (route) {
       case "GET containers/json" -> rewriteFilter(request, "name", ResolvedTask::name);
-      // The engine matches name prefixes, so dropping the task ID covers the slot's later tasks.
+      // The engine matches name prefixes, so without the task ID this covers replacement tasks too.
       case "GET events" ->
           rewriteFilter(request, "container", task -> task.name().replaceFirst("[^.]*$", ""));
       case "POST containers/create" -> rewriteCreate(request);

@@ -56,10 +56,7 @@ public final class ApiServer implements AutoCloseable {
     this.engine = engine;
   }
 
-  /**
-   * Starts the server on at least one address, replacing a stale unix socket. If an address cannot
-   * be bound, it throws and leaves none open.
-   */
+  /** Starts on at least one address, replacing a stale socket. A failed bind leaves none open. */
   public static ApiServer start(
       ActorSystem<?> system,
       List<ListenAddress> addresses,
@@ -161,7 +158,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private void serve(Listener.Accepted accepted) {
-    // local: a socket that needs no authentication
+    // true: a local socket, which needs no authentication
     serve(accepted, new ApiPeer(accepted.principal(), true, null));
   }
 
@@ -175,7 +172,7 @@ public final class ApiServer implements AutoCloseable {
                 new ClientConnection(accepted.duplex(), peer, filter, service, engine, quota)));
   }
 
-  /** Serves a connection within the client's quota. One over a limit is closed after a refusal. */
+  /** Serves a connection. One over its quota is closed after a refusal, or at once if far over. */
   private void serveWithQuota(
       Listener.Accepted accepted, boolean local, Consumer<ClientQuotas.Connection> serve) {
     try (ClientQuotas.Connection quota = quotas.connect(accepted.principal(), local)) {

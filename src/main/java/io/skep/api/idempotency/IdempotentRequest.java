@@ -29,11 +29,11 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request with an {@code Idempotency-Key}, as it is recorded in the journal.
+ * A request with an {@code Idempotency-Key}, as it is recorded in the event log.
  *
- * <p>The start of the request is recorded before it is executed, and all events that result from it
- * name it as their cause. If a manager fails before the response is recorded, the log shows whether
- * the request was executed.
+ * <p>The start of the request is recorded before it is executed, and all resulting events name the
+ * request as their cause. So if a manager fails before the response is recorded, the log shows
+ * whether the request was executed.
  */
 final class IdempotentRequest {
   private static final int UNAVAILABLE = 503;
@@ -120,7 +120,7 @@ final class IdempotentRequest {
 
   private CompletionStage<?> begin() {
     BeginRequest begin =
-        // The digest is stored encrypted.
+        // The digest is stored encrypted ("sealed").
         new BeginRequest(swarm.secretBox().seal(digest), request.receivedAt().minus(keyRetention));
     return swarm
         .commands()
@@ -141,10 +141,8 @@ final class IdempotentRequest {
   }
 
   /**
-   * Calls the handler and records the response.
-   *
-   * @param isRetry whether this is a retry, which may be refused because the first attempt has
-   *     taken effect in the meantime; the response for that effect is then used
+   * Calls the handler and records the response, unless it is 503. A retry may be refused because
+   * the first attempt has taken effect in the meantime; it then gets the response for that effect.
    */
   private CompletionStage<ApiResponse> runHandler(Handler handler, boolean isRetry) {
     return invoke(handler)

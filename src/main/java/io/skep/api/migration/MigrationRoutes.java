@@ -28,14 +28,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * Routes for a migration from Docker Swarm. {@code find-data} reports which nodes have given
- * volumes and host paths. {@code finish} makes the nodes discard their copy of Docker Swarm's
- * state, after which they cannot go back.
+ * Routes for a migration from Docker Swarm. {@code find-data} reports which nodes have the given
+ * "sources" (volumes and host paths). {@code finish} makes the nodes discard their copy of Docker
+ * Swarm's state, after which they cannot go back to it.
  */
 public record MigrationRoutes(ManagerGate gate) {
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The hosts that have each volume or path, and in {@code silent} those that did not respond. */
+  /** The hosts that have each source; {@code silent} ones did not respond or run an old release. */
   private record Found(Map<String, List<String>> hosts, List<String> silent) {}
 
   /** The hosts that still have their copy of Docker Swarm's state, each with the reason. */
@@ -43,7 +43,7 @@ public record MigrationRoutes(ManagerGate gate) {
 
   public void addTo(Router.Builder routes) {
     routes
-        // answered by this manager
+        // not forwarded to the leader
         .post("/skep/v1/migration/find-data", gate.onThisNode(this::find))
         .post("/skep/v1/migration/finish", gate.onLeader(this::finish));
   }

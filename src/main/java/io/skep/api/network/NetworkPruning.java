@@ -46,7 +46,7 @@ final class NetworkPruning implements Handler {
   /** Prunes the engine's networks first, then those of the swarm that no service uses. */
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    FilterSet filters = new FilterSet(request.filters(400)); // the status if malformed
+    FilterSet filters = new FilterSet(request.filters(400)); // 400: the HTTP status if malformed
     return local
         .prune(request)
         .thenCompose(
@@ -64,6 +64,7 @@ final class NetworkPruning implements Handler {
     List<CompletableFuture<Optional<String>>> removals = new ArrayList<>();
     for (Map.Entry<NetworkId, Versioned<Network>> each : view.shared().networks().entrySet()) {
       NetworkSpec spec = each.getValue().value().spec();
+      // predefined: host or bridge
       if (spec.predefined() || spec.ingress() || !new NetworkFilter(filters).allowsPruning(spec)) {
         continue;
       }

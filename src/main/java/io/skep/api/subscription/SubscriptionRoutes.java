@@ -121,7 +121,7 @@ public final class SubscriptionRoutes {
     long after =
         switch (parsed.after().orElse(new When.Event(lastIndex))) {
           case When.Event(long index) -> index;
-          case When.Time time ->
+          case When.Time time -> // a typed time is a range, such as a whole day
               EventTimes.lastIndexAt(
                   index -> swarm.history().eventsAfter(index, 1), lastIndex, time.last());
         };
@@ -181,12 +181,12 @@ public final class SubscriptionRoutes {
     }
     long index = Long.parseLong(text);
     return requireExistingIndex(swarm, index)
-        // With false, the acknowledgement is stored later, in a batch.
+        // false: the acknowledgement need not be stored at once, only in a later batch.
         .thenCompose(synced -> execute(swarm, id, new Acknowledge(index, false), request))
         .thenApply(done -> ApiResponse.empty(204));
   }
 
-  /** Refuses the index of an event that does not exist yet, as the subscriber would miss it. */
+  /** Refuses an index that no event has yet, as the subscriber would skip the events up to it. */
   private static CompletionStage<Void> requireExistingIndex(ActiveSwarm swarm, long index) {
     if (index <= swarm.view().current().index()) {
       return CompletableFuture.completedStage(null);
@@ -204,10 +204,7 @@ public final class SubscriptionRoutes {
             });
   }
 
-  /**
-   * Fetches from the leader the index up to which the request's subscriber has received all events.
-   * Fails with {@link ApiException} if there is no such subscription.
-   */
+  /** Fetches from the leader the cursor of the subscription whose events are requested. */
   public static CompletionStage<Long> cursor(ManagerGate gate, ApiRequest eventsRequest) {
     ApiRequest inspect =
         new ApiRequest(

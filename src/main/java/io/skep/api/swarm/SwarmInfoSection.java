@@ -77,7 +77,7 @@ public final class SwarmInfoSection implements SwarmInfo {
 
   @Override
   public int defaultsVersion() {
-    return lifecycle.defaultsVersion();
+    return lifecycle.defaultsVersion(); // identifies the release whose defaults the swarm uses
   }
 
   @Override
@@ -124,6 +124,7 @@ public final class SwarmInfoSection implements SwarmInfo {
         .upToDate()
         .handle(
             (synced, failure) ->
+                // Retries if the node left, was demoted or reopened its swarm meanwhile.
                 failure != null && ManagerGate.isSuperseded(lifecycle, swarm)
                     ? infoSection(version)
                     : CompletableFuture.completedStage(managerSection(swarm, failure)))

@@ -82,7 +82,7 @@ final class OverviewRows {
   static ObjectNode canaries(CanaryProgress progress) {
     ObjectNode json =
         Json.object()
-            .put("revision", progress.phase().since()) // of the canaries
+            .put("revision", progress.phase().since()) // the canaries' revision
             .put("stableRevision", progress.phase().stable())
             .put("wanted", progress.desiredCount())
             .put("healthy", progress.healthyCount())
@@ -124,7 +124,7 @@ final class OverviewRows {
             .put("host", host)
             .put("image", task.spec().image().replaceFirst("@.*", ""))
             .put("state", task.state().toString())
-            .put("wanted", task.isRunnable())
+            .put("wanted", task.isRunnable()) // should run, and has not ended
             .put("failed", failed)
             .put("error", task.status().err())
             .put(

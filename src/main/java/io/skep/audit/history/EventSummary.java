@@ -104,7 +104,7 @@ public record EventSummary(
   private static EventSummary of(SwarmView before, LoggedEvent logged, Differences differ) {
     SwarmView after = before.apply(logged);
     String actor = new DisplayNames(after).principal(logged.recorded().meta().principal());
-    boolean lacksEarlierEvents = logged.place() == EventPlace.DETACHED;
+    boolean lacksEarlierEvents = logged.place() == EventPlace.DETACHED; // moved to an archive
     return switch (logged.recorded().event()) {
       case NodeEvent _, ServiceEvent _, ClusterEvent _, VolumeEvent _, SecretEvent _, ConfigEvent _
           when lacksEarlierEvents ->
@@ -190,7 +190,7 @@ public record EventSummary(
 
   /** Returns why automation changed a service; "" if a user, deployment or event caused it. */
   private static String automationReason(Meta meta) {
-    return meta.principal().kind().equals("system")
+    return meta.principal().kind().equals("system") // the cause is "command:ID REASON"
             && meta.cause().requestId().isPresent()
             && DeploymentCause.of(meta.cause()).isEmpty()
         ? meta.cause().value().replaceFirst("^\\S+ ", "")
@@ -357,7 +357,7 @@ public record EventSummary(
       case ServiceEvent.CanariesPromoted it ->
           new EventSummary(actor, subject, "promoted", "revision " + current.revision())
               .withReason(it.status().displayMessage());
-      case ServiceEvent.UpdateStatusChanged it when current.awaitsPromotion() ->
+      case ServiceEvent.UpdateStatusChanged it when current.awaitsPromotion() -> // has canary tasks
           new EventSummary(actor, subject, "holds", it.status().displayMessage());
       case ServiceEvent.UpdateStatusChanged status ->
           change(actor, subject, state(old.updateStatus()), state(status.status()))
@@ -435,14 +435,13 @@ public record EventSummary(
     return event instanceof TaskEvent.TaskRemoved ? "forgotten" : "changed";
   }
 
-  /** Returns what went wrong; empty if nothing did. */
   static String failureReason(TaskStatus status) {
     String error = status.explainedError();
     return error != null
         ? error
-        : switch (TaskOutcome.of(status)) {
+        : switch (TaskOutcome.of(status)) { // how the task ended
           case INTERRUPTED, WITHDRAWN, VOLUME_LOST, NODE_LOST -> "interrupted";
-          case NOT_ENDED -> status.newContainerRemark();
+          case NOT_ENDED -> status.newContainerRemark(); // why its container was not reused
           case COMPLETED, CRASHED, REJECTED, EVICTED, STOPPED -> "";
         };
   }

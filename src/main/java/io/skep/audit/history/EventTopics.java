@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * Determines an event's {@link Topic}: the object kind, labels and owner that decide which clients
- * may see it. Reads from disk; not thread-safe.
+ * may see it. RESTRICTED requires the right to read all history. Reads from disk; not thread-safe.
  */
 final class EventTopics {
   private static final int MAX_CACHED_TASKS = 100_000;
@@ -52,7 +52,6 @@ final class EventTopics {
     return earlier.labels() == null ? of(event) : earlier;
   }
 
-  /** Returns the topic of a service, based on its labels at the given time. */
   Topic ofService(String id, Instant time) {
     return Topic.of(
         Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), time).orElse(null));
@@ -69,13 +68,13 @@ final class EventTopics {
       case SERVICE, NODE, NETWORK, SECRET, CONFIG, VOLUME ->
           Topic.of(kind(event), labels.at(event.persistenceId(), index).orElse(null));
       case TASK -> ofService(serviceOf(event), index);
-      case EXEC, REQUEST -> ofRequest(body, author, index);
+      case EXEC, REQUEST -> ofRequest(body, author, index); // audit records of API requests
       case REFUSAL -> Topic.ownedBy(author);
       case ACCESS -> ofPolicy(body);
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null); // a new Raft leader
       case DEPLOYMENT -> ofDeployment(event);
-      // transfers of, and findings on, local volumes
+      // transfers of local volumes, and observations about them
       case MOVE, DATA -> Topic.of(Kind.SERVICE, null);
       case SUBSCRIPTION -> Topic.RESTRICTED;
     };
@@ -148,6 +147,7 @@ final class EventTopics {
                             .between(1, 1)
                             .findFirst()
                             .flatMap(first -> creation(LoggedEvents.of(first))))
+                // A one-off task (skep run) counts for the service it was started from.
                 .map(created -> OneOffNames.originService(created.serviceId()).value())
                 .orElse(""));
   }

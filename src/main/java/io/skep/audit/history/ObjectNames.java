@@ -59,7 +59,7 @@ public final class ObjectNames {
     this(log, view, object -> true);
   }
 
-  /** Treats the objects whose persistence id fails {@code visible} as nonexistent. */
+  /** Hides the objects whose persistence id (their key in the log) fails {@code visible}. */
   public ObjectNames(StoredEvents log, SwarmView view, Predicate<String> visible) {
     this.view = view;
     this.visible = object -> visible.test(object.persistenceId());
@@ -89,6 +89,7 @@ public final class ObjectNames {
                         hasTasks
                             ? uniqueMatch(name, current.tasksWithContainer(name))
                             : Optional.empty());
+    // By precedence. past.removed takes kinds, a name, an id prefix, and a range of log indexes.
     return firstMatch(kinds, name, kind -> current.withId(kind, name::equals))
         .or(() -> firstMatch(kinds, name, kind -> current.named(kind, name)))
         .or(
@@ -153,10 +154,10 @@ public final class ObjectNames {
   }
 
   private Stream<NodeId> removedNodes() {
-    return view.removedNodes().removedAfter(0).reversed().stream();
+    return view.removedNodes().removedAfter(0).reversed().stream(); // all, newest first
   }
 
-  /** Finds a removed task. Scanning all tasks is slow, so it first checks for the service. */
+  /** Finds a removed task. Scanning all tasks is slow, so first checks that its service existed. */
   private Optional<NamedObject> removedTask(TaskName name) {
     boolean serviceExisted =
         !name.service().isEmpty()

@@ -41,7 +41,7 @@ public final class ExportLines {
   static final String PAYLOAD_SUFFIX = "\"}";
   static final String EMPTIED_SUFFIX = ",\"emptied\":true}";
 
-  /** The checkpoint's first extra line: announces signed lists of the emptied events. */
+  /** The checkpoint's first extra line; its presence announces the signed lists of gaps. */
   static final String SIGNS_GAPS = "skep-export\n";
 
   /** Starts the checkpoint's extra line with the key that signed the previous archive file. */
@@ -113,7 +113,6 @@ public final class ExportLines {
     return "skep kept events\nafter " + archivedIndex + "\n" + root + "\n";
   }
 
-  /** The line of a tile. {@code gaps} is the result of {@link #gaps}. */
   public static byte[] tile(int level, TilePath tile, byte[] hashes, String gaps) {
     return line(
         PlainJson.MAPPER
@@ -123,7 +122,7 @@ public final class ExportLines {
         gaps);
   }
 
-  /** The line of an event. The payload is null if retention has removed it. */
+  /** The line of an event: its Merkle leaf (JSON), and its payload unless emptied (null). */
   public static byte[] event(byte[] leaf, byte @Nullable [] payload) {
     return event(EVENT_PREFIX, leaf, payload);
   }

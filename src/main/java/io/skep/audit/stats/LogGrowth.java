@@ -86,7 +86,7 @@ public record LogGrowth(
 
   private static long size(StoredEvent event) {
     return (long) OVERHEAD_BYTES
-        + (event.isEmptied() ? 0 : event.bytes().length)
+        + (event.isEmptied() ? 0 : event.bytes().length) // emptied: retention removed the payload
         + event.manifest().length()
         + event.persistenceId().length();
   }
@@ -101,6 +101,7 @@ public record LogGrowth(
         .map(
             first ->
                 switch (LoggedEvents.of(first).recorded().event()) {
+                  // A one-off task (skep run) counts for the service it was started from.
                   case TaskEvent.TaskCreated task -> OneOffNames.originName(task.serviceName());
                   case ServiceEvent.ServiceCreated service -> service.spec().name();
                   default -> null;

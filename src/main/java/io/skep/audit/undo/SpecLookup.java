@@ -29,12 +29,12 @@ record SpecLookup(SwarmView view) {
   /** The spec of an object, and the version that an update must name. */
   record VersionedSpec(Record spec, long version) {}
 
-  /** Returns an object's spec; empty if the object is not in the view or has no spec. */
   Optional<VersionedSpec> find(EntityKind kind, String id) {
     return switch (kind) {
       case SWARM -> versioned(view.cluster(), cluster -> cluster.spec());
       case NODE -> versioned(view.nodes().get(new NodeId(id)), node -> node.spec());
       case SERVICE -> versioned(view.services().get(new ServiceId(id)), service -> service.spec());
+      // SealedPayload: a secret or config, with its encrypted content.
       case SECRET -> versioned(view.shared().secrets().get(new SecretId(id)), SealedPayload::spec);
       case CONFIG -> versioned(view.shared().configs().get(new ConfigId(id)), SealedPayload::spec);
       case NETWORK ->

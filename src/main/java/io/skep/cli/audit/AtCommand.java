@@ -49,7 +49,7 @@ public final class AtCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    String moment = PastMoment.endOf(when, clock);
+    String moment = PastMoment.endOf(when, clock); // an event index or a time
     Archive archive = archiveOptions.open().orElse(null);
     if (archive == null) {
       return run(apiClientOptions.endpoint(), moment, Map.of(PastMoment.AS_OF_ENV, moment));
@@ -60,7 +60,7 @@ public final class AtCommand implements Callable<Integer> {
       if (served.index() < piece.firstIndex() && ArchiveOptions.eventIndex(moment).isEmpty()) {
         requireNoGap(archive, piece);
       }
-      // That moment is this server's current state, so every read command works without SKEP_AS_OF.
+      // This server's current state is that moment, so all read commands work without SKEP_AS_OF.
       return run(served.endpoint(), Long.toString(served.index()), Map.of());
     }
   }
@@ -79,6 +79,7 @@ public final class AtCommand implements Callable<Integer> {
     return piece;
   }
 
+  /** Fails if the archive lacks the events directly before this piece. */
   private static void requireNoGap(Archive archive, Piece piece) {
     long previousIndex =
         archive.chain().stream()

@@ -126,7 +126,7 @@ final class RemoteHost implements AutoCloseable {
     if (!facts.has("skep")) { // Skep is not installed
       return facts;
     }
-    // A join started by an interrupted run may still be in progress.
+    // Waits for a join that an interrupted run may have started; "" means nothing to wait for.
     var _ =
         HostPolling.pollUntilResolved(
             Duration.ofMinutes(2), () -> nodeState().equals("pending") ? "it is joining" : "");
@@ -149,7 +149,7 @@ final class RemoteHost implements AutoCloseable {
     return swarmInfo().path("LocalNodeState").asText();
   }
 
-  /** Waits until the daemon responds and has loaded its stored state. */
+  /** Waits until the daemon has loaded its state: its node state is neither "" nor "pending". */
   void awaitDaemon() {
     HostPolling.pollOrFail(
         DAEMON_START_TIMEOUT,
@@ -159,7 +159,7 @@ final class RemoteHost implements AutoCloseable {
                 : "");
   }
 
-  /** Returns the local socket address that is forwarded to the host's daemon, as root. */
+  /** Returns the local socket that SSH forwards to the host's daemon, which sees root as caller. */
   String socket() {
     return "unix://" + shell.socket();
   }

@@ -63,7 +63,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
     }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
-    host.dockerSwarm().swarmDir().deleteLinkedCopy();
+    host.dockerSwarm().swarmDir().deleteLinkedCopy(); // hard links to Docker Swarm's state
     JsonNode response = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
     host.files().delete();
     List<String> unfinished = new ArrayList<>();
@@ -97,7 +97,7 @@ final class MigrateFinishCommand implements Callable<Integer> {
                 progress.print("warning: " + name + " has not moved, and will not get its labels"));
   }
 
-  /** Removes the labels that the import added from fully running services. Restarts no task. */
+  /** Removes the migration's data-host and start-order labels from the fully running services. */
   private static void removeLabels(Inventory source, ApiClient skep) {
     for (JsonNode service : skep.get("/services?status=true")) {
       List<String> added =

@@ -34,7 +34,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code skep migrate start}: migrates all services, and this manager, from Docker Swarm. */
+/**
+ * {@code skep migrate start}: migrates ("moves") all services, and this manager, from Docker Swarm.
+ * The RECORD steps store the progress in a {@link HostRecord}, so that a run can resume.
+ */
 @Command(
     name = "start",
     description =
@@ -167,7 +170,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     }
   }
 
-  /** Pauses Docker Swarm and reads it again. Unpauses and fails if it can no longer migrate. */
+  /** Pauses Docker Swarm and saves its state again. Unpauses and fails if it cannot migrate. */
   private static SavedSwarm pause(
       MigratingHost host, HostRecord record, SavedSwarm before, DockerSwarm docker)
       throws IOException {
@@ -204,7 +207,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     ReadySignals signals = new ReadySignals(host.engine());
     signals.await(planned, otherNodes(planned), progress);
     signals.stopSignals(progress);
-    SavedSwarm saved = reread(host, file, planned); // The swarm may have changed during the wait.
+    SavedSwarm saved = reread(host, file, planned); // It may have changed during the wait.
     PlanReport report = PlanReport.of(saved, host);
     if (report.isRefused()) {
       report.printFindings(progress.out());
@@ -250,7 +253,6 @@ final class MigrateStartCommand implements Callable<Integer> {
     return step.action() == ImportStep.Action.LABEL;
   }
 
-  /** Creates the objects in Skep, and returns a result row for each. */
   private ArrayNode createObjects(
       MigratingHost host, HostRecord record, SavedSwarm saved, Map<String, String> logins)
       throws IOException {
@@ -259,7 +261,8 @@ final class MigrateStartCommand implements Callable<Integer> {
     SwarmImport swarmImport = newImport(host, saved, logins);
     if (!(otherNodes(saved).isEmpty() && record.attachments().isEmpty())) {
       swarmImport.run(step -> !(step.work() instanceof ImportStep.CreateService));
-      // Services may need non-task containers. The wait keeps replicas from all starting here.
+      // Services may depend on standalone containers, so reconnect those first. Then wait for the
+      // other hosts, so that not all replicas start on this one.
       new PlainContainers(skep).attach(record.attachments());
       MigrationStatus status = new MigrationStatus(saved.inventory(), skep);
       Optional<String> _ =
@@ -295,6 +298,7 @@ final class MigrateStartCommand implements Callable<Integer> {
                 : DATA_HOST_TIMEOUT,
             () -> {
               List<String> absent = status.pendingJoins(otherNodes(saved));
+              // paused until it gets its labels back
               if (!absent.isEmpty() || status.hasPausedNode()) {
                 swarmImport.run(MigrateStartCommand::isLabelStep);
               }

@@ -97,7 +97,7 @@ record MigratingHost(
     if (directory.node().isManager()) {
       ControlPort.parse(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
     }
-    directory.backUp(); // a trial, which makes a copy of hard links
+    directory.backUp(); // a trial; the backup is a copy made of hard links
     directory.deleteLinkedCopy();
   }
 
@@ -113,6 +113,7 @@ record MigratingHost(
     if (dockerSwarm.isInSwarm()) {
       new PlainContainers(engine).detachStopped(hostRecord.attachments());
       EngineGossip gossip = new EngineGossip(engine, progress);
+      // If the last two engines left at once, one would hold its gossip port until a restart.
       if (!hostRecord.leadsMigration()) {
         gossip.awaitTurnToLeave(hostRecord.membership().path("NodeAddr").asText());
       }
@@ -139,12 +140,12 @@ record MigratingHost(
     return files.write(hostRecord.withAttachments(List.of()));
   }
 
-  /** Completes this host's migration: reconnects containers, switches context, cleans up. */
+  /** Completes the migration: reconnects containers, switches the Docker context, cleans up. */
   void complete(HostRecord hostRecord) throws IOException {
     new PlainContainers(skep.api()).attach(hostRecord.attachments());
     dockerContext.useSkep();
     reconnect(skep.api(), hostRecord);
     dockerSwarm.swarmDir().storeBackup();
-    new HostProgramsImage(engine).remove();
+    new HostProgramsImage(engine).remove(); // the image of the migration's temporary containers
   }
 }

@@ -58,7 +58,7 @@ public record ProcessContext(Path directory, Map<String, String> variables, Inpu
         .findFirst();
   }
 
-  /** Returns a variable's raw bytes, which Java would otherwise decode by the locale. */
+  /** Returns a variable's raw bytes. Asks a shell, because Java decodes them by the locale. */
   public byte[] variableBytes(String name) throws IOException {
     return isAscii(variable(name)) || !name.matches("\\w+")
         ? variable(name).getBytes(UTF_8)

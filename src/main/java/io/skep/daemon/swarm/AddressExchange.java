@@ -82,7 +82,7 @@ final class AddressExchange implements AutoCloseable {
   }
 
   boolean isConnectedToLeader() {
-    return (manager != null && state.get().member()) // in the Raft group
+    return (manager != null && state.get().member()) // a member of the Raft group
         ? manager.raftGroup().hasQuorum()
         : connections.errorMessage().isEmpty() && connections.knownManagers().leader() != null;
   }
@@ -129,7 +129,7 @@ final class AddressExchange implements AutoCloseable {
       case AddressReport.Outdated it -> report.send(addresses, List.of(it.leader()));
       case AddressReport.Refused it -> warnOnChange(it.message());
       case AddressReport.Unanswered it -> {
-        if (!it.oldManagers().isEmpty()) {
+        if (!it.oldManagers().isEmpty()) { // their release is too old for the check
           if (ownAddress.hasUnreportedChange()) {
             report.send(addresses, it.oldManagers());
           }
@@ -143,7 +143,7 @@ final class AddressExchange implements AutoCloseable {
   /** Records success. Drops the operator-supplied manager addresses if the leader is known. */
   private void confirm(boolean knowsLeader) throws IOException {
     if (closed) {
-      return; // The files may already belong to the next address change.
+      return; // The marker file may already belong to the next address change.
     }
     ownAddress.markChangeReported();
     refusal = "";
@@ -162,7 +162,6 @@ final class AddressExchange implements AutoCloseable {
     }
   }
 
-  /** All known or possible control addresses of managers. */
   List<String> managerAddresses() {
     return Stream.of(
             Stream.ofNullable(connections.knownManagers().leader()),

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** The {@code skep doctor} checks of the whole swarm, from a manager's copy of its state. */
 final class SwarmChecks {
-  /** How long a node that has joined or returned may take to appear in the gossip. */
+  /** How long a node that has joined or returned may take to appear in the gossip protocol. */
   private static final Duration GOSSIP_GRACE_PERIOD = Duration.ofMinutes(2);
 
   private SwarmChecks() {}
@@ -40,7 +40,7 @@ final class SwarmChecks {
         .toList();
   }
 
-  /** Reports each node condition: as an error if it blocks some tasks, else as a warning. */
+  /** Reports each node condition (fault): as an error if it blocks tasks, else as a warning. */
   static List<Check> conditions(SwarmView view) {
     Function<NodeId, String> names = new DisplayNames(view).nodeNamer();
     List<Check> checks = new ArrayList<>();
@@ -115,7 +115,7 @@ final class SwarmChecks {
                 + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
   }
 
-  /** Warns if the swarm keeps an old release's default of allowing two writers on a volume. */
+  /** Warns if the swarm keeps an old release's defaults, which allow two writers on a volume. */
   private static Optional<Check> defaults(SwarmView view) {
     return Optional.of(
             Check.warning(

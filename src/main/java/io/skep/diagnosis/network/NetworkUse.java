@@ -23,13 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains why a task is or is not in a network, and who uses a network's addresses. */
 public record NetworkUse(SwarmView view) {
-  /** A task's membership in a network; {@code reason} says why it is missing, else null. */
+  /** A task's membership in a network; {@code reason} says why it has not joined, or is null. */
   public record Membership(String network, @Nullable String address, @Nullable String reason) {}
 
   /** An address, and the service, task or container ({@code user}) that has it. */
   public record Holder(String address, String user) {}
 
-  /** Returns the task's membership in each network of its service. */
   public List<Membership> memberships(Task task) {
     return view
         .service(task.serviceId())
@@ -70,7 +69,7 @@ public record NetworkUse(SwarmView view) {
             : "no address left in " + name(network));
   }
 
-  /** Returns the holders of a network's addresses, sorted by address. */
+  /** Returns who has each of a network's addresses, sorted by address. */
   public List<Holder> holders(NetworkId id, Network network) {
     DisplayNames names = new DisplayNames(view);
     SortedMap<Long, Holder> all = new TreeMap<>();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class NodeRemedies {
   private NodeRemedies() {}
 
-  /** Returns the commands for the first node that the client may see and that takes no tasks. */
+  /** Returns the commands for the first visible node that cannot start a task with networks. */
   static Optional<List<String>> forFirstUnavailable(WhyContext context, Stream<NodeId> nodes) {
     return nodes
         .flatMap(
@@ -55,6 +55,7 @@ final class NodeRemedies {
     if (isGone(node)) {
       return Stream.concat(Stream.of(joinCommand(host)), removal.stream()).toList();
     }
+    // Labelled as briefly down, as for a reboot; the command resumes that maintenance.
     if (Maintenance.isEnabled(node.spec()) && !(node.isReady() && node.isActive())) {
       return List.of(
           Maintenance.resumeCommand(node.spec())
@@ -63,7 +64,8 @@ final class NodeRemedies {
               + " out; if it was interrupted, this goes on",
           "skep doctor  # on " + host + ", if it does not come back");
     }
-    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).needsAttention()) { // 0 tasks
+    // The node is only briefly not ready. The task count (0) does not matter for such a node.
+    if (!node.isReady() && !HealthVerdict.ofNode(node, 0).needsAttention()) {
       return List.of("docker node ls  # shows when the change is over");
     }
     if (!node.isReady()) {
@@ -94,7 +96,7 @@ final class NodeRemedies {
         + " joins as a new node";
   }
 
-  /** Whether the host with a slot's local volumes is no longer in the swarm. */
+  /** Whether the host that has a replica's local volumes is no longer in the swarm. */
   static boolean hasLeft(SwarmView view, SlotData.Home dataHost) {
     return view.nodes().entrySet().stream()
         .filter(each -> !isGone(each.getValue().value()))

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of a move of local volumes to other nodes. Each part, a group of volumes that
  * move together, is either moved or aborted, whichever event is stored first. A moved part is
- * "untidy" until the source node has renamed its outdated copy ({@code OldCopyKept}).
+ * "untidy" until the source node has renamed its outdated copy ({@code OldCopyKept}); in the phase
+ * TIDYING, only these renames remain. SWITCHING puts the copies in place on the target node.
  */
 public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, Move> {
   private static final int MAX_REASON_LENGTH = 2_000;
@@ -63,7 +64,7 @@ public record MoveDecider(String id) implements Decider<MoveCommand, MoveEvent, 
     }
     List<Integer> partsToRename = new ArrayList<>(state.untidy());
     Map<String, String> oldCopies = new HashMap<>(state.oldCopies());
-    // new names of volumes that were in the way
+    // the new names of the target's volumes that had the same names as the moved ones
     Map<String, String> replaced = new HashMap<>(state.replaced());
     if (event instanceof MoveEvent.DataMoved moved) {
       partsToRename.add(moved.part());

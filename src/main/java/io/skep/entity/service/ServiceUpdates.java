@@ -14,10 +14,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the event for an accepted service update, by a user or automatic (schedule, autoscaling,
- * image tracking, rebalancing). A {@link Minor} update leaves the application unchanged: an
- * OPERATION scales, stops, starts, reruns or resumes; a NOTE only records new credentials or the
- * replica count that the user declared for an autoscaled service.
+ * Builds the event for an accepted service update, by a user or by automation (schedule,
+ * autoscaling, image tracking, rebalancing). A {@link Minor} update leaves the application
+ * unchanged: an OPERATION scales, stops, starts, reruns or resumes; a NOTE only records new
+ * credentials or the replica count that the user declared for an autoscaled service.
  */
 final class ServiceUpdates {
   private ServiceUpdates() {}
@@ -33,12 +33,12 @@ final class ServiceUpdates {
     Minor minor = null;
     boolean automated =
         AutomatedSpecs.isAutomated(current)
-            || AutomatedSpecs.isDeployAfterRebalance(service, update)
+            || AutomatedSpecs.isDeployAfterRebalance(service, update) // Skep set its own label
             || service.awaitsPromotion();
     if (automated && next.equals(current)) {
       // An edit of the current spec resumes a paused update, as in Swarm; a deploy does not,
       // because deploys are often repeated unattended. An edit also clears the status of a finished
-      // rollback, which a waiting client would mistake for its own outcome.
+      // rollback, which a waiting client would mistake for the outcome of its own update.
       boolean resumes =
           update.source() == Source.EDITED
               && (service.hasPausedUpdate() || service.hasRolledBack());
@@ -49,7 +49,7 @@ final class ServiceUpdates {
       }
       minor = resumes ? Minor.OPERATION : Minor.NOTE;
     } else if (AutomatedSpecs.differsOnlyInReplicas(current, next)
-        || AutomatedSpecs.differsOnlyInForce(current, next)
+        || AutomatedSpecs.differsOnlyInForce(current, next) // reruns a scheduled job
         || StoppedLabel.isPureStopOrStart(current, next)) {
       minor = Minor.OPERATION;
     }
@@ -68,11 +68,12 @@ final class ServiceUpdates {
         new Automatic(
             kind,
             revision,
+            // the first revision of this series of updates of one kind
             previousOfSameKind == null ? revision : previousOfSameKind.since(),
             previousOfSameKind != null && kind == Kind.RUN
-                ? previousOfSameKind.version()
+                ? previousOfSameKind.version() // scheduled runs keep clients' versions valid
                 : change.version(),
-            change.due(),
+            change.due(), // when a scheduled run became due
             kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
     ServiceSpec next = AutomatedSpecs.clampReplicas(change.spec());
     return new ServiceUpdated(
@@ -107,7 +108,7 @@ final class ServiceUpdates {
         && !Objects.equals(declared.replicas(), service.automation().declaredReplicas());
   }
 
-  /** Whether a deploy that repeats this count keeps the autoscaled one, even without the NOTE. */
+  /** Whether the declared count is absent or already recorded, so that no NOTE is needed for it. */
   private static boolean canSkipRecording(Service service, @Nullable Replicated declared) {
     return declared == null
         || declared.replicas() == null

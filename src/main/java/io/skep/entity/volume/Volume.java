@@ -12,13 +12,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a cluster (CSI) volume.
+ * The state of a cluster (CSI) volume. An attachment is its presence on one node, and a grant is
+ * one task's right to use it there.
  *
  * @param info null until the driver has created the volume
  * @param detaches whether the driver can cut off a node's access by detaching
- * @param suspended whether driver calls are blocked because the swarm was restored
- * @param epochs how many attachments it has had
- * @param keepers the slots that picked this volume from its group, and get it again
+ * @param suspended whether driver calls are blocked because the swarm was restored from a backup
+ * @param epochs how many attachments the volume has had
+ * @param keepers the service replicas that picked it from its volume group, and get it again
  * @param faults the driver calls that are currently failing
  */
 public record Volume(
@@ -112,12 +113,13 @@ public record Volume(
         && CsiInfo.sameDriver(spec.driver(), other.spec.driver());
   }
 
-  /** Returns the attachment that keeps another task on this host from being granted the volume. */
+  /** Returns an attachment that blocks a new task on this host, by its node, phase or grants. */
   public Optional<Attachment> conflictingAttachment(Attachment.Host host, boolean writes) {
     return attachments.stream()
         .filter(
             each ->
                 (each.host().sameMachine(host)
+                        // It is being unmounted, or is from the machine's old node ID.
                         ? !each.acceptsTasks() || !each.node().equals(host.node())
                         : each.mayHaveAccess() && mode().attachesToOneNode())
                     || each.grants().stream()

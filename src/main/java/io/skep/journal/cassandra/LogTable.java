@@ -21,8 +21,8 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The table {@code skep_log}, which holds all events by index and term, partitioned into buckets of
- * consecutive indexes. Calls block and throw the driver's exceptions.
+ * The table {@code skep_log}, which holds all events by index and leader's term, partitioned into
+ * buckets of consecutive indexes. Calls block and throw the driver's exceptions.
  */
 final class LogTable {
   static final long BUCKET_SIZE = 10_000;
@@ -37,7 +37,7 @@ final class LogTable {
   private static final int MAX_EMPTY_BUCKETS = 3;
 
   private final CqlSession session;
-  private final LargeRows largeRows;
+  private final LargeRows largeRows; // sizes of large rows, to keep read pages small
   private final PreparedStatement insert;
   private final PreparedStatement select;
   private final PreparedStatement selectKeys;
@@ -99,7 +99,7 @@ final class LogTable {
         rows.stream().map(row -> session.executeAsync((Statement<?>) statement(row))).toList());
   }
 
-  /** Reads an inclusive index range, by index and term, including deposed leaders' invalid rows. */
+  /** Reads an inclusive index range, sorted by index and term; includes deposed leaders' rows. */
   List<LogRow> readRange(long from, long to) {
     var rows = new ArrayList<LogRow>();
     rows(from, to).forEachRemaining(rows::add);
@@ -119,9 +119,7 @@ final class LogTable {
         LogTable::row);
   }
 
-  /**
-   * Reads the next {@code count} indexes, fewer if large, but never ends within an atomic write.
-   */
+  /** Reads {@code count} indexes, or fewer if they are large. Never splits an atomic write. */
   List<LogRow> page(long after, int count) {
     var rows = new ArrayList<LogRow>();
     long bytes = 0;

@@ -78,7 +78,7 @@ final class TermTable {
     return readOpenTerm(DefaultConsistencyLevel.QUORUM);
   }
 
-  /** Reads the current state with serial consistency, which completes a pending compare-and-set. */
+  /** Reads with serial consistency, which first completes any pending compare-and-set. */
   OpenTerm readCurrentTerm() {
     return readOpenTerm(DefaultConsistencyLevel.SERIAL);
   }

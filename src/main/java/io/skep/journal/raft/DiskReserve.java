@@ -19,7 +19,7 @@ final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final long MAX_RESERVE_BYTES = 64L * FILE_BYTES;
 
-  /** The number of files created in the first batch, even if the disk is nearly full. */
+  /** {@link #grow} creates this many files at once, then one per call if there is ample space. */
   private static final int INITIAL_FILES = 16;
 
   /** How long to watch whether another process takes freed space; a busy host reacts slowly. */
@@ -51,7 +51,7 @@ final class DiskReserve {
     return dir.resolve(Integer.toString(number));
   }
 
-  /** Adds ballast files up to the target size, unless the disk would get close to its limit. */
+  /** Adds ballast files towards the target size, unless the disk would get close to its limit. */
   synchronized void grow() {
     try {
       while (fileCount < targetFileCount && disk.hasFree(freeBytesNeededToGrow())) {
@@ -67,6 +67,7 @@ final class DiskReserve {
     }
   }
 
+  /** The margin is the extra space that the journal needs to resume writing after a full disk. */
   private long freeBytesNeededToGrow() {
     return minFreeBytes
         + (fileCount < INITIAL_FILES ? 2 * DiskSpace.RESUME_MARGIN_BYTES : minFreeBytes);

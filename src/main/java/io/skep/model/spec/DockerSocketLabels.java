@@ -12,17 +12,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels that decide which API a task reaches when it mounts Docker's socket. They count on the
- * service and on its containers alike, so that a misplaced restriction is never ignored.
+ * The labels that decide which API a task reaches when it mounts Docker's socket. They take effect
+ * on the service and on its containers alike, so that a misplaced restriction is never ignored.
  *
- * @param engine whether the task reaches the plain engine instead of the swarm's API
+ * @param engine whether the task reaches Docker Engine directly instead of Skep's API
  * @param role the task's access role at the API; null for all rights
  */
 public record DockerSocketLabels(boolean engine, @Nullable String role) {
   /** The label that chooses between {@code swarm} and {@code engine}. */
   public static final String SOCKET = "io.skep.socket";
 
-  /** The label with the name of an access role. */
   public static final String ROLE = SOCKET + ".role";
 
   /** The directories that usually contain the engine's socket or Skep's. */
@@ -32,7 +31,7 @@ public record DockerSocketLabels(boolean engine, @Nullable String role) {
     return of(spec.labels(), spec.taskTemplate());
   }
 
-  /** Reads a task's labels, together with those that its service had when it was created. */
+  /** Reads the task's container labels, and the labels its service had at the task's creation. */
   public static DockerSocketLabels of(
       @Nullable Map<String, String> serviceLabels, @Nullable TaskSpec task) {
     Map<String, String> labels = merged(serviceLabels, task);
@@ -81,7 +80,6 @@ public record DockerSocketLabels(boolean engine, @Nullable String role) {
         .toList();
   }
 
-  /** Returns an error if the role is not one of the known roles. */
   public Optional<SpecFault> checkRole(Set<String> known) {
     return role == null || known.contains(role)
         ? Optional.empty()

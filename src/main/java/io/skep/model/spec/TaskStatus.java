@@ -36,7 +36,7 @@ public record TaskStatus(
   /** The error prefix while another container runs the same program on one of its volumes. */
   public static final String VOLUME_BUSY_PREFIX = "waiting for the other writer ";
 
-  /** Part of the error by which nodes of 0.4.0 report that a volume was moved to another host. */
+  /** Part of the error by which Skep 0.4.0 reports that a volume was moved to another host. */
   private static final String DATA_MOVED = ", which has moved from this host to ";
 
   /** The message of a task rejected because its node no longer meets its constraints. */
@@ -49,16 +49,13 @@ public record TaskStatus(
   public static final String NO_VOLUME = "cluster volume not available on the node";
 
   /**
-   * The error of a pending task that fits on the node with its data only if its slot's running task
-   * stops. The running task then stops first, whatever the update order.
+   * The error of a pending task that fits on the node with its data only if the task it replaces
+   * stops. That task then stops first, whatever the update order.
    */
   public static final String NEEDS_RESOURCES =
       "waiting for the previous task to make room beside its data";
 
-  /**
-   * The error of a task whose health check has failed. While it still runs with this error, it is
-   * about to be stopped, and gets no new connections.
-   */
+  /** The error after a failed health check. The task gets no new connections, and will stop. */
   public static final String UNHEALTHY = "dockerexec: unhealthy container";
 
   /**
@@ -68,15 +65,13 @@ public record TaskStatus(
   public static final String CONTAINER_ENDED =
       "its container has ended; waiting for the node's engine and daemon to report how";
 
-  /** The error of an unhealthy task of a service from a Compose file, which keeps running. */
+  /** The error of an unhealthy task with Compose semantics, which keeps running. */
   public static final String HEALTH_CHECK_FAILS = "its health check fails";
 
-  /** The error of a task of such a service that a user stopped, and that stays stopped. */
+  /** The error of a task with Compose semantics that a user stopped, and that stays stopped. */
   public static final String STOPPED_BY_USER = "its container was stopped; docker start resumes it";
 
-  /**
-   * Starts the message's final remark, in parentheses, if such a task's container was not reused.
-   */
+  /** Starts a final remark in the message if a Compose-style task did not reuse its container. */
   public static final String NEW_CONTAINER = "in a new container, as ";
 
   public TaskStatus(
@@ -110,7 +105,7 @@ public record TaskStatus(
     return state != null && !state.isTerminal() && STOPPED_BY_USER.equals(err);
   }
 
-  /** Returns the remark that begins with {@link #NEW_CONTAINER}; empty if there is none. */
+  /** Returns the remark from {@link #NEW_CONTAINER} to its closing parenthesis, or "". */
   public String newContainerRemark() {
     return message == null || !message.contains(NEW_CONTAINER)
         ? ""

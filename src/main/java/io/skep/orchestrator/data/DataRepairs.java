@@ -27,14 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the operator's commands for a service that has lost the data of local volumes: start with
- * empty volumes, accept the loss, or revert to an older copy. A copy is one volume on one node, and
- * its users are the slots (replicas) that have mounted it. A slot's current copy is the one that it
- * is meant to mount, on its home node. A move transfers volumes to another node.
+ * empty volumes, accept the loss, or revert to an older copy. A copy ({@link VolumeRecord}) is one
+ * volume on one node, and its users are the slots (replicas) that have mounted it. A slot's current
+ * copy is the one that it is meant to mount, on its home node. A move transfers volumes to another
+ * node. {@code SlotUse.GLOBAL} is the slot number of a global service's tasks.
  */
 public record DataRepairs(LocalData data, Service service) {
   /**
-   * What a command would do. The effects are sentences for the operator, including which data would
-   * be lost. The refusal is empty if the command can be carried out.
+   * What a command would do: {@code effects} tell the operator, including which data would be lost.
+   * {@code refusal} is empty if the command can be carried out.
    */
   public record Plan(List<DataEvent> events, List<String> effects, String refusal) {
     static Plan refused(String reason) {
@@ -64,7 +65,6 @@ public record DataRepairs(LocalData data, Service service) {
         .filter(user -> user.service().equals(service) && (slot == null || user.slot() == slot));
   }
 
-  /** Returns the current copies of the slot, or of all slots if it is null. */
   List<VolumeRecord> currentCopies(@Nullable Long slot) {
     return data.recordsOf(service.name()).stream()
         .filter(
@@ -131,7 +131,7 @@ public record DataRepairs(LocalData data, Service service) {
           && tasks.stream()
               .noneMatch(other -> other.slot() == task.slot() && other.nodeId() != null)
           && Moves.dataDestination(data.view(), task).isEmpty()) {
-        events.add(new DataEvent.SlotReleased(service.name(), task.slot())); // may start elsewhere
+        events.add(new DataEvent.SlotReleased(service.name(), task.slot())); // no longer waits
         effects.add(
             "%s starts on any node that suits it, without its data on %s. Those stay there as an old copy."
                 .formatted(task.slotName(), home.hostname()));
@@ -155,7 +155,7 @@ public record DataRepairs(LocalData data, Service service) {
           .forEach(
               user ->
                   effects.add(
-                      (user.loss() == SlotUse.Loss.LEFT
+                      (user.loss() == SlotUse.Loss.LEFT // the slot started on another node
                               ? "%s goes on without the data in volume %s on %s. That copy stays until you remove it."
                               : "%s goes on without the data that volume %s on %s has lost.")
                           .formatted(user.slotName(), record.name(), record.host().hostname())));
@@ -241,7 +241,7 @@ public record DataRepairs(LocalData data, Service service) {
             ? current.stream().filter(it -> !data.currentNode(it.host()).equals(node)).toList()
             : copies)
         .forEach(copy -> latest.putIfAbsent(copy.mountedName(), copy));
-    // The volumes that the slots revert to, each with the name of its old copy.
+    // The volumes that the slots revert to: user, name to mount, and name of the old copy.
     List<DataEvent.Returned> volumes = new ArrayList<>();
     latest.forEach(
         (name, copy) ->
@@ -297,6 +297,7 @@ public record DataRepairs(LocalData data, Service service) {
         || volumes.stream().anyMatch(it -> moves.pendingMoveOf(node, it.volume()).isPresent())) {
       return Optional.of("a move of its volumes is under way; see skep data ls");
     }
+    // A renamed copy needs its old name back, which no running task or other slot may be using.
     if (volumes.stream().anyMatch(it -> !it.copy().equals(it.volume()))
         && runnableTasks().stream()
             .anyMatch(
@@ -331,8 +332,7 @@ public record DataRepairs(LocalData data, Service service) {
                     new MoveSpec.Use(
                         it.user().service(), it.user().slot(), it.user().source(), it.volume()))
             .toList();
-    // Pass no tasks, so that only the node's state and the constraints are checked: a full node may
-    // free up capacity.
+    // No tasks, so that only node state and constraints count: a full node may free up capacity.
     return new MoveTargets(data.view())
         .refusal(
             node,

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses a target node for each group of local volumes that is to leave a node. The caller first
  * asks the source node and the {@link #candidates} for surveys (reports on their volumes and free
- * space), then passes the responses to {@link #entries}. Not thread-safe.
+ * space), then passes the responses to {@link #entries}. A {@link Use} is one slot's (replica's)
+ * mount of a volume or host path. An obstacle is a reason to refuse, or empty. Not thread-safe.
  */
 public final class MovePlan {
   /** How many suitable nodes per group are asked for their free space. */
@@ -36,7 +37,7 @@ public final class MovePlan {
   private static final int MAX_NODES_IN_REFUSAL = 5;
 
   /**
-   * The plan for one group of slots (replicas) that share volumes.
+   * The plan for one group of slots that share volumes.
    *
    * @param paths the host paths that the tasks mount, which are not copied
    * @param part the volumes and their target; null if the group cannot move
@@ -107,15 +108,14 @@ public final class MovePlan {
   }
 
   /**
-   * Returns the plan for each group.
-   *
-   * @param surveys each node's response; a survey with an obstacle if the node did not respond
-   * @param paths the host paths that exist on each candidate
+   * Plans each group, from each node's survey (with an obstacle if the node did not respond) and
+   * from the host paths that exist on each candidate.
    */
   public List<Entry> entries(Map<NodeId, VolumeSurvey> surveys, Map<NodeId, List<String>> paths) {
     return groups.stream().map(group -> entry(group, surveys, paths)).toList();
   }
 
+  /** Takes the first node that fits, and reserves its resources and disk space for this group. */
   private Entry entry(
       DataGroup group, Map<NodeId, VolumeSurvey> surveys, Map<NodeId, List<String>> paths) {
     VolumeSurvey source = Objects.requireNonNull(surveys.get(from));
@@ -192,9 +192,7 @@ public final class MovePlan {
                         : ""));
   }
 
-  /**
-   * Returns the written volumes, and read-only ones with files on the source but not the target.
-   */
+  /** Selects the volumes that tasks write to, and read-only ones that only the source has. */
   private static List<Use> usesToCopy(DataGroup group, VolumeSurvey source, VolumeSurvey target) {
     return group.uses().stream()
         .filter(
@@ -222,7 +220,6 @@ public final class MovePlan {
         .sum();
   }
 
-  /** Returns why these volumes of a group cannot leave their node. */
   private Optional<String> sourceObstacle(
       DataGroup group, Collection<String> volumes, VolumeSurvey source) {
     String hostname = host(from).hostname();

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plans the grants of a cluster (CSI) volume: a grant permits one task ({@link VolumeTask}) to use
- * the volume. If tasks that nothing else would stop block a grant, stops either them or the waiting
- * task. The last argument of the builder's methods is the log index of the event that is the cause.
+ * Plans the grants of a cluster (CSI) volume: a grant permits one task (a "user" of the volume) to
+ * use it. If other tasks block a grant and would not stop otherwise, stops either them or the
+ * waiting task. The last argument of the builder's methods is the log index of the causing event.
  */
 record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan() {
@@ -34,6 +34,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
     if (startable.isEmpty() || !context.volume().usable()) {
       return;
     }
+    // A force-removed volume with the same data must first be detached everywhere (null: any node).
     VolumeContext forceRemoved = context.attachedPredecessor(null).orElse(null);
     if (forceRemoved != null) {
       startable.forEach(
@@ -57,7 +58,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
             context,
             new VolumeCommand.GrantVolume(granted),
             Math.max(user.entry().desiredIndex(), context.entry().index()));
-        volume = decider.apply(volume, granted, meta);
+        volume = decider.apply(volume, granted, meta); // the next task's check must see this grant
       }
     }
   }
@@ -83,7 +84,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
 
   private Optional<VolumeEvent.VolumeGranted> grantEvent(VolumeTask user) {
     Task task = user.task();
-    // A slot that picked the volume from a volume group is its "keeper", and gets it again.
+    // A replica that picked the volume from a volume group is its "keeper", and gets it again.
     Keeper keeper =
         task.volumes().stream()
             .filter(each -> each.id().equals(context.id()))
@@ -100,8 +101,8 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
   }
 
   /**
-   * Breaks a wait for tasks that hold the volume. Stops the holders if all must leave their node
-   * anyway or can follow the waiting task. Otherwise stops the waiting task, to be rescheduled.
+   * Ends a wait for the tasks that hold the volume. Stops these holders if all must leave their
+   * node anyway or can follow the waiting task; otherwise stops that task, to be rescheduled.
    */
   private void resolveConflict(VolumeTask user, Attachment blocking) {
     AccessMode mode = context.volume().mode();

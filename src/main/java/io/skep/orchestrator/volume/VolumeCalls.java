@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * Derives from a cluster volume's state which calls to its CSI driver are due. An attachment ties
  * the volume to one node, and is numbered by its epoch. A grant is a task's right to use the
- * volume.
+ * volume, and users are the tasks that need it. FENCING detaches without a confirmed unmount.
  */
 public final class VolumeCalls {
   private VolumeCalls() {}
@@ -24,7 +24,7 @@ public final class VolumeCalls {
   /** Returns the due calls: at most one per node, and one for the volume itself. */
   public static List<VolumeCall> due(SwarmView view, VolumeId id) {
     VolumeContext context = VolumeContext.of(view, id).orElse(null);
-    // Calls are suspended after a restore from a backup.
+    // Suspended: after a restore from a backup.
     if (context == null || context.volume().suspended()) {
       return List.of();
     }
@@ -32,6 +32,7 @@ public final class VolumeCalls {
     if (volume.info() == null) { // The driver has not created it yet.
       return List.of(new VolumeCall(id, VolumeStep.CREATE, null, null, 0, List.of()));
     }
+    // A force-removed volume with the same data must first be detached everywhere (null: any node).
     if (volume.stage() == Volume.Stage.DELETING && context.attachedPredecessor(null).isEmpty()) {
       return List.of(new VolumeCall(id, VolumeStep.DELETE, null, null, 0, List.of()));
     }
@@ -55,9 +56,8 @@ public final class VolumeCalls {
   }
 
   /**
-   * Returns the mount or unmount that is due on an attached volume. The node mounts again for each
-   * task that is about to start, because the mount may be lost, and because the permission to start
-   * that comes with a mount lasts only seconds.
+   * The node mounts again for each task that is about to start, because the mount may be lost, and
+   * because each mount permits tasks to start for only a few seconds.
    */
   private static Optional<VolumeCall> mountOrUnmount(VolumeContext context, Attachment attachment) {
     List<VolumeTask> unstarted =

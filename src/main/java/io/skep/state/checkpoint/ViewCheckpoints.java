@@ -103,8 +103,8 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
   }
 
   /**
-   * Opens or creates the directory. No checkpoint is written until {@code sideEffectsDone} reports
-   * that all events so far have had their side effects, because a start from it skips those events.
+   * Opens or creates the directory. No checkpoint is written until {@code sideEffectsDone} returns
+   * true, because a start from a checkpoint does not repeat the side effects of earlier events.
    */
   public static ViewCheckpoints open(
       Path directory,
@@ -129,7 +129,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       CheckpointFile.parse(file)
           .ifPresentOrElse(
               found -> checkpoints.files.put(found.index(), found),
-              () -> delete(file)); // incomplete when the process ended
+              () -> delete(file)); // left incomplete by a crash
     }
     return checkpoints;
   }
@@ -147,7 +147,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     }
     for (CheckpointFile file : files.descendingMap().values()) {
       if (file.index() > log.lastIndex() && file.index() <= log.highestSeenIndex()) {
-        continue;
+        continue; // the database may still deliver this checkpoint's events
       }
       SwarmView view = file.index() <= log.lastIndex() ? read(file.index()) : SwarmView.empty();
       if (view.index() > 0) {
@@ -211,7 +211,7 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
 
   @Override
   public void offer(SwarmView view, Instant latestEventTime) {
-    // Deletes checkpoints before the horizon: they hold data that retention removed from the log.
+    // Older checkpoints hold data that retention has removed from the log (up to the horizon).
     files.headMap(view.horizon().index()).values().forEach(this::discard);
     long newest = files.isEmpty() ? 0 : files.lastKey();
     if (view.index() - newest >= intervalFor(view)
@@ -269,7 +269,6 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     return files.values().stream().mapToLong(file -> file.path().toFile().length()).sum();
   }
 
-  /** Deletes the checkpoints after this index, which are known to be wrong. */
   public void discardAfter(long index) {
     files.tailMap(index, false).values().forEach(this::discard);
   }

@@ -26,7 +26,7 @@ final class ContainerdFiles implements ImageSource {
     this.layers = layers;
   }
 
-  /** Opens an image, given the JSON of its inspection; of several platforms, the inspected one. */
+  /** Opens the image that {@code docker inspect} described, for the platform shown there. */
   static ContainerdFiles open(Path blobs, JsonNode inspected) throws IOException {
     return find(blobs, inspected.path("Id").asText(), inspected, MAX_INDEX_DEPTH)
         .orElseThrow(() -> new IOException("containerd has no manifest of the image"));
@@ -78,7 +78,7 @@ final class ContainerdFiles implements ImageSource {
     return Files.exists(blobs.resolve(ImageDocuments.hex(descriptor.path("digest").asText())));
   }
 
-  /** Whether the image's index lists platforms that are not stored here, which implies a pull. */
+  /** Whether the image's index lists platforms that are not stored here, as only after a pull. */
   static boolean lacksSomePlatforms(Path blobs, String id) throws IOException {
     for (JsonNode each :
         ImageDocuments.JSON.readTree(ImageDocuments.readVerified(blobs, id)).path("manifests")) {

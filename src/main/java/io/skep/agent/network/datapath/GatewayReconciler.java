@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Connects the {@link GatewayNamespace} to each overlay network's bridge with a veth pair, and
- * keeps the host itself from answering ARP or IPv6 on these bridges.
+ * Connects the {@link GatewayNamespace}, which has the overlay networks' gateway addresses, to each
+ * network's bridge with a veth pair. Keeps the host from answering ARP or IPv6 on these bridges.
  */
 public final class GatewayReconciler {
-  /** 30 days, as a bridge learns no MACs from frames that nftables {@link Shortcuts} divert. */
+  /** 30 days, as a bridge learns no MACs from frames that nftables rules forward past it. */
   private static final int BRIDGE_AGEING_CENTISECONDS = 30 * 24 * 3600 * 100;
 
   /** No ICMP rate limits: redirects, though dropped, would use up the quota for rejections. */
@@ -53,7 +53,7 @@ public final class GatewayReconciler {
   public static List<String> reconcile(Gateways desired, PacketSizes sizes, Links host)
       throws IOException {
     Repairs first = attempt(desired, sizes, host);
-    // Retries once with fresh devices, as the engine may just have removed a bridge.
+    // Retries once with a new list of the host's devices, as the engine may have removed a bridge.
     String errors = first.errors().isEmpty() ? "" : attempt(desired, sizes, Links.read(0)).errors();
     if (!errors.isEmpty()) {
       throw new IllegalStateException(errors);
@@ -72,6 +72,7 @@ public final class GatewayReconciler {
         Netlink gatewayNetlink = Netlink.open(desired.pid(), Netlink.NETLINK_ROUTE)) {
       GatewayReconciler reconciler =
           new GatewayReconciler(hostNetlink, gatewayNetlink, desired.pid(), repairs);
+      // PID 0: there is no gateway namespace
       Links gatewayLinks = desired.pid() == 0 ? Links.NONE : Links.read(gatewayNetlink);
       Set<String> ports = new HashSet<>();
       for (OverlayNetwork network : desired.networks()) {
@@ -149,7 +150,7 @@ public final class GatewayReconciler {
     for (Sysctl setting : ROUTER_SYSCTLS) {
       setting.writeIn(gatewayPid);
     }
-    HalfClosedTimeout.extendIn(gatewayPid);
+    HalfClosedTimeout.extendIn(gatewayPid); // conntrack's timeout of half-closed TCP connections
     gatewayNetlink.change(LinkChanges.setUp(Links.index(gatewayNetlink, "lo")));
     hostNetlink.change(LinkChanges.addVeth(hostEnd, gatewayEnd));
     new Sysctl(HostIpv6.sysctlPath(hostEnd.name(), "disable_ipv6"), "1").write();

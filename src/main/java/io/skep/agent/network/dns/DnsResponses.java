@@ -142,7 +142,7 @@ public final class DnsResponses {
         records.add(new ARecord(name, DClass.IN, TTL_SECONDS, InetAddress.ofLiteral(address)));
       }
       String ipv6 = DualStack.ipv6(found.network().pools(), address);
-      if (question.getType() == Type.AAAA && !ipv6.isEmpty()) {
+      if (question.getType() == Type.AAAA && !ipv6.isEmpty()) { // empty in IPv4-only networks
         records.add(new AAAARecord(name, DClass.IN, TTL_SECONDS, InetAddress.ofLiteral(ipv6)));
       }
     }

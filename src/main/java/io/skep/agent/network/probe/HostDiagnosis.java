@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /**
  * Diagnoses what on this host blocks the swarm's networks: firewalls, sysctls, routing rules,
- * occupied ports and networks that release 0.2.0 created. Thread-safe.
+ * occupied ports and networks that Skep 0.2.0 created. A probe is a test packet. Thread-safe.
  */
 final class HostDiagnosis {
   /** Longer than the node needs to retry a reconciliation, or to add its rules for a new bridge. */
@@ -41,7 +41,7 @@ final class HostDiagnosis {
   private record FirewallInput(
       HostDevices devices, List<Firewall> firewalls, List<FirewallProbe> probes) {}
 
-  /** See {@link FaultFinder#setStatusSources} for the suppliers. */
+  /** {@code reconcileError} supplies why the network setup last failed; empty if it did not. */
   HostDiagnosis(
       NodeId self,
       LocalContainers containers,
@@ -80,7 +80,7 @@ final class HostDiagnosis {
       List<String> unchecked = new ArrayList<>(results.unchecked());
       PolicyRoutes routes = PolicyRoutes.check(blocked.isEmpty() ? input.probes() : List.of());
       for (String diverted : routes.problems()) {
-        if (routes.certain()) {
+        if (routes.certain()) { // false if the route depends on firewall marks
           blocked.add(new Blocked(diverted, ""));
         } else {
           unchecked.add(diverted + ", unless a firewall marks them");
@@ -114,7 +114,7 @@ final class HostDiagnosis {
         FirewallProbePlan.of(devices, now, selfPeer, request.unheard(), firewalls));
   }
 
-  /** Each device has its own forwarding sysctl, which {@code ip_forward} sets only on a change. */
+  /** Checks each device's own forwarding sysctl: {@code ip_forward} sets them only on a change. */
   private static List<Blocked> forwardingProblems(FirewallInput input) {
     return input.probes().stream()
         .filter(
@@ -149,7 +149,7 @@ final class HostDiagnosis {
     }
   }
 
-  /** Returns the networks whose bridge has an IPv4 address on the host, as in release 0.2.0. */
+  /** Returns the networks whose bridge has an IPv4 address on the host, as in Skep 0.2.0. */
   static List<OldNetwork> oldNetworks(
       HostDevices devices, Collection<OverlayNetwork> networks, List<NetworkedContainer> running) {
     return networks.stream()

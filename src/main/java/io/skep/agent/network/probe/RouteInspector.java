@@ -70,7 +70,7 @@ public final class RouteInspector {
     }
     List<NetworkedContainer> clients =
         containers.stream()
-            // the client container's IP address
+            // request.container() is the client container's IP address
             .filter(each -> each.addresses().containsValue(request.container()))
             .toList();
     List<String> backends = new ArrayList<>();

@@ -25,7 +25,6 @@ public record NodeCondition(
   private static final int MAX_MESSAGE_LENGTH = 1_000;
   private static final int MAX_TYPE_LENGTH = 64;
 
-  /** Which tasks a node with a condition cannot start. */
   private enum BlockedTasks {
     ALL_TASKS,
     TASKS_WITH_NETWORKS,
@@ -53,7 +52,6 @@ public record NodeCondition(
     CERTIFICATE_INVALID("CertificateInvalid", "certificate invalid", BlockedTasks.NOTHING),
     /** The node's clock differs from the clocks of the majority of nodes. */
     CLOCK_WRONG("ClockWrong", "clock wrong", BlockedTasks.NOTHING),
-    /** A CSI driver on the node does not respond. */
     DRIVER_UNAVAILABLE("DriverUnavailable", "CSI driver unavailable", BlockedTasks.NOTHING),
     /** All overlay network packets to or from another node are lost. */
     OVERLAY_BLOCKED("OverlayBlocked", "overlay blocked", BlockedTasks.NOTHING),
@@ -91,7 +89,7 @@ public record NodeCondition(
     message = Objects.requireNonNullElse(message, "");
   }
 
-  /** Returns the type, or empty if this release does not know it. */
+  /** Returns the type whose API string is {@link #type}; empty if this release has none. */
   public Optional<Type> knownType() {
     return Arrays.stream(Type.values()).filter(each -> each.is(type)).findFirst();
   }

@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a deployment's cluster volume mounts against a view that includes its new volumes. Refuses
- * a mount that matches no volume, and warns about volumes that a service (the giver) stops mounting
- * or hands to another (the taker).
+ * Checks a deployment's cluster (CSI) volume mounts against a view of the swarm that includes its
+ * new volumes. Refuses a mount that matches no volume, and warns about volumes that a service (the
+ * giver) stops mounting or hands to another (the taker). A step's {@code from} and {@code to} are
+ * the service before and after the deployment.
  */
 record ClusterMountChecks(
     SwarmView view, List<ServiceStep> steps, List<String> warnings, List<String> problems) {
@@ -87,8 +88,8 @@ record ClusterMountChecks(
   }
 
   /**
-   * Checks a group that passes between services. A volume is reserved for a slot (its keeper) by
-   * service name, so the taker's slots count as new, and would prefer unused volumes.
+   * Checks a volume group that passes between services. A volume is reserved for a replica (its
+   * "keeper") by service name, so the taker's replicas count as new and would get unused volumes.
    */
   private void checkGroupHandover(ClusterMount mount, ServiceStep giver, ServiceStep taker) {
     List<Volume> members = selectedVolumes(mount);
