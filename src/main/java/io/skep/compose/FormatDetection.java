@@ -85,14 +85,13 @@ public final class FormatDetection {
         .map("deploy."::concat);
   }
 
-  /** Whether all are volume labels that Skep itself suggests, which must not change the format. */
+  /** Whether all are labels for volume data, which Skep suggests, so they prove no format. */
   static boolean areDataLabels(Collection<String> labels) {
     return !labels.isEmpty()
         && Set.of(DataHosts.LABEL, DataPolicy.LABEL, DataPolicy.SHARE_LABEL, AnonymousVolumes.LABEL)
             .containsAll(labels);
   }
 
-  /** Whether the text has a Swarm template that refers to the service, node or task. */
   static boolean hasSwarmTemplate(String text) {
     return SWARM_TEMPLATE.matcher(text).find();
   }
@@ -110,10 +109,7 @@ public final class FormatDetection {
     return hasNonStackKeys(model) || hasConditions(model);
   }
 
-  /**
-   * Whether the file is written for Swarm, and its only Compose feature is conditions in {@code
-   * depends_on}, which Skep honours in stack files too.
-   */
+  /** Whether it is for Swarm except for {@code depends_on} conditions, which Skep allows there. */
   static boolean isStackWithDependsOn(JsonNode model) {
     return hasConditions(model)
         && !hasNonStackKeys(model)

@@ -47,7 +47,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what a node needs to run a task besides the task itself: the node's description (for
- * templates), payloads (secrets and configs), networks, and the local volumes expected there.
+ * templates), payloads (secrets and configs), networks, and the local volumes expected there. A
+ * "home" is the node that has a volume's data; swarms with volume records use those instead. The
+ * data policy says whether a task may start away from its data: from freely to never.
  */
 final class AssignedDependencies {
   private final Decrypter decrypter;
@@ -61,7 +63,7 @@ final class AssignedDependencies {
     Node node = view.node(id).map(Versioned::value).orElse(null);
     NodeDescription description = node == null ? null : node.description();
     Platform platform = description == null ? null : description.platform();
-    ServiceId owner = OneOffNames.originService(task.serviceId());
+    ServiceId owner = OneOffNames.originService(task.serviceId()); // for skep run, the real service
     boolean hasVolumeRecords = view.supports(Feature.VOLUME_RECORDS);
     List<SlotData.Home> homes =
         node == null || hasVolumeRecords ? List.of() : dataLocations(view, task, id, node);
@@ -83,8 +85,8 @@ final class AssignedDependencies {
             .map(SlotData.Home::source)
             .toList(),
         homes.stream()
-            .filter(home -> !home.isNamed() && !home.node().equals(id))
-            // Under this policy, a task never starts on a node without its data.
+            .filter(home -> !home.isNamed() && !home.node().equals(id)) // named: only by a label
+            // Homes under an earlier node ID of this host, whose data must exist.
             .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
             .map(SlotData.Home::source)
             .toList(),
@@ -105,7 +107,7 @@ final class AssignedDependencies {
         .orElse(null);
   }
 
-  /** Returns the recorded locations ("homes") of the task's local data that are on this node. */
+  /** Returns the homes of the task's replica that are on this host, until it has a container. */
   private static List<SlotData.Home> dataLocations(
       SwarmView view, Task task, NodeId id, Node node) {
     SlotData data =
@@ -154,11 +156,11 @@ final class AssignedDependencies {
   }
 
   private static boolean isPendingStart(Task task) {
-    return task.isWanted() && TaskState.RUNNING.isAfter(task.state());
+    return task.isWanted() && TaskState.RUNNING.isAfter(task.state()); // wanted: should run
   }
 
   private static boolean hasVolumeChecks(Task task) {
-    return LocalVolumes.allDataSources(task.spec()).size() > 1
+    return LocalVolumes.allDataSources(task.spec()).size() > 1 // one is always a placeholder
         || AnonymousVolumes.areKept(task.serviceLabels());
   }
 
@@ -172,10 +174,7 @@ final class AssignedDependencies {
     return Objects.requireNonNullElse(value, "");
   }
 
-  /**
-   * Whether the node still needs the task's secrets and configs. A container gets those files when
-   * it is created, and a task that should stop needs none.
-   */
+  /** A container gets its secrets and configs at creation; a task that should stop needs none. */
   private static boolean needsPayloads(Task task) {
     return task.lacksContainer() && task.isWanted();
   }
@@ -216,9 +215,9 @@ final class AssignedDependencies {
     }
     if (persistenceId.startsWith(EntityKind.SECRET.persistenceId(""))
         && entry.value().spec().hasDriver()) {
-      return; // DriverSecrets adds its value.
+      return; // the class DriverSecrets fetches its value from the driver
     }
-    LogDriver templating = entry.value().spec().templating();
+    LogDriver templating = entry.value().spec().templating(); // this type serves for any driver
     String language = templating == null ? null : templating.name();
     decrypter
         .decryptPayload(persistenceId, entry.value().sealed())

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plan for migrating a whole Docker Swarm to Skep, computed before any task stops.
+ * The plan for migrating a whole Docker Swarm to Skep, computed before any task stops. An {@link
+ * Inventory} is a snapshot of a swarm's objects; {@code source} is that of the Docker Swarm.
  *
  * @param steps the import steps as if all hosts had joined Skep, without the steps for nodes
  * @param refusals the problems that block the migration, each with its remedy
@@ -47,7 +48,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
     // Plan as if all secret values were supplied, so that one run shows all refusals.
     List<ImportStep> steps =
         new ImportPlan(source, emptyTarget, source.secrets().keySet(), scope)
-            .steps(FoundData.EMPTY).stream()
+            .steps(FoundData.EMPTY).stream() // no host has been searched for volumes
                 .filter(step -> step.kind() != EntityKind.NODE)
                 .map(
                     step ->
@@ -69,7 +70,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
             .toList());
   }
 
-  /** Returns a refusal for each service that would not run as it does now. */
+  /** Returns a refusal for each service that would restart with another program or task count. */
   public static List<String> taskRefusals(Inventory source, ImportScope.WholeSwarm scope) {
     ServiceImport services = new ImportPlan(source, source, Set.of(), scope).services();
     return source.services().entrySet().stream()
@@ -133,6 +134,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
               NetworkSpecs.validate(spec).map(SpecFault::message);
           case null, default -> Optional.empty();
         };
+    // WAIT: only a later import can copy it.
     if (step.kind() == EntityKind.VOLUME && step.action() == Action.WAIT) {
       why =
           Optional.of(

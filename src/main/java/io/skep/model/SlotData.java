@@ -63,7 +63,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       return writer == 0;
     }
 
-    /** Whether a node with a new ID is this host. A home from a label has no address to compare. */
+    /** Whether a node that rejoined with a new ID is this host. A label gives no address. */
     public boolean isSameHost(@Nullable String otherHostname, @Nullable String otherAddress) {
       return hostname.equals(otherHostname) && (isNamed() || address.equals(otherAddress));
     }
@@ -87,7 +87,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           List.of(old.node.value(), old.hostname));
     }
 
-    /** Returns this home with the history that it inherits from the volume's previous home. */
+    /** Returns this home with the earlier nodes and other history of the volume's last home. */
     public Home succeeding(Home old) {
       List<NodeId> previousNodes =
           Stream.concat(Stream.of(old.node), old.earlier.stream())
@@ -108,9 +108,8 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   }
 
   /**
-   * The assignment of the slot to a node that lacks its data or has an older copy.
-   *
-   * @param undo the previous homes, as long as the update that moved the slot can still roll back
+   * The assignment of the slot to a node that lacks its data or has an older copy. {@code undo} has
+   * the previous homes, as long as the update that moved the slot can still roll back.
    */
   public record Move(long index, NodeId to, List<Home> undo) {
     public Move {

@@ -19,7 +19,7 @@ public final class LeadershipNotifier implements Leadership, AutoCloseable {
   private final ExecutorService executor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("skep-leadership").factory());
-  private volatile long term;
+  private volatile long term; // the highest Raft term seen
 
   /** The term in which this node is the leader; 0 while it is not. */
   private volatile long leaderTerm;

@@ -86,8 +86,8 @@ public final class LiveView {
 
   /**
    * Like {@link #at(long, LongFunction)}, but starts from {@code base}, a view at or before the
-   * index, unless a later one is cached. Views from the pruned part of the history are incomplete
-   * and never cached, so each would otherwise be replayed from the first event.
+   * index, unless a later one is cached. Views from the time whose events retention has erased are
+   * incomplete and never cached, so each would otherwise be replayed from the first event.
    */
   public SwarmView at(long index, SwarmView base, LongFunction<List<LoggedEvent>> history) {
     SwarmView cached = snapshots.before(index);

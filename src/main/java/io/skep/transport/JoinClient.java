@@ -48,7 +48,7 @@ public final class JoinClient {
     this.settings = settings;
   }
 
-  /** What this machine sends to join. {@code control} is the host and port of its control port. */
+  /** What this machine sends to join. {@code control} is the host:port that serves other nodes. */
   public record JoinData(
       String token,
       @Nullable String availability,
@@ -56,13 +56,11 @@ public final class JoinClient {
       @Nullable String control,
       @Nullable NodeDescription description) {}
 
-  /** A join in progress. */
   public static final class Attempt<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private volatile @Nullable String lastFailure;
 
-    /** Why the last try failed; empty until one has failed. */
     public Optional<String> lastFailure() {
       return Optional.ofNullable(lastFailure);
     }
@@ -95,7 +93,7 @@ public final class JoinClient {
         (parsed, manager, root) -> requestCertificate(current, parsed, manager, root));
   }
 
-  /** The request that is sent to a manager once its root certificate has matched the token. */
+  /** A request to a manager, sent once its {@code root} certificate has matched the token. */
   private interface Request<T> {
     CompletionStage<T> send(JoinToken token, InetSocketAddress manager, String root);
   }

@@ -24,9 +24,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Simulates a recorded period again for a what-if analysis. External events (from users, nodes and
- * automation) come from the recording; the managers' real planners and scheduler decide everything
- * else anew. It runs on one thread with a virtual clock, so it is deterministic.
+ * Simulates a recorded period of the swarm's history again, for a what-if analysis. External events
+ * (from users, nodes and automation such as the autoscaler) come from the recording; the managers'
+ * real planners and scheduler decide everything else anew. It runs on one thread with a virtual
+ * clock, so it is deterministic. A "view" is a snapshot of the swarm's state.
  */
 final class Replay {
   /** How long the managers take to react to an event. */
@@ -37,16 +38,16 @@ final class Replay {
   private final ReplayedAgents agents;
   private final Scheduler scheduler;
   private final ReplayedPlanner<ServiceId> services;
-  private final ReplayedPlanner<ServiceId> images;
+  private final ReplayedPlanner<ServiceId> images; // ends each update's wait for its image
   private final ReplayedPlanner<ServiceId> reaper;
-  private final ReplayedPlanner<NodeId> nodes;
-  private final ReplayedPlanner<ServiceId> schedules;
+  private final ReplayedPlanner<NodeId> nodes; // enforces placement constraints
+  private final ReplayedPlanner<ServiceId> schedules; // for cron jobs whose spec was changed
   private final ReplayedAutomation automation;
   private final ReplayedVolumes volumes;
   private final RunStatistics statistics;
-  private final PassProgress progress;
+  private final PassProgress progress; // of this replay; also aborts it after too many events
 
-  /** New tasks that the scheduler does not know yet. */
+  /** New tasks that the scheduler sees only later, to reproduce the recorded scheduling delay. */
   private final Set<TaskId> hiddenFromScheduler = new HashSet<>();
 
   private final Set<Instant> schedulerWakeTimes = new HashSet<>();
@@ -178,7 +179,7 @@ final class Replay {
     images.run();
     reaper.run();
     schedules.run();
-    automation.startLateRuns();
+    automation.startLateRuns(); // cron runs that had to wait for the previous run
     volumes.updateAttachments(timeline.instant());
   }
 

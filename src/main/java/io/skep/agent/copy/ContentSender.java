@@ -7,8 +7,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one file in a pass of an incremental tree copy: its attributes, and those chunks of its
- * content whose hashes differ from the receiver's copy.
+ * Sends one file in a pass of an incremental tree copy: its attributes, and the chunks whose hashes
+ * differ from the receiver's copy. A {@link Step} is an opcode of the stream, and an {@link Entry}
+ * the sender's record of a file that the receiver has.
  */
 final class ContentSender implements AutoCloseable {
   private final TreeSender.Pass pass;
@@ -34,7 +35,7 @@ final class ContentSender implements AutoCloseable {
   /** Sends a file and returns its new entry. {@code base} is the receiver's version, or null. */
   Entry send(String name, Inode inode, FileStatus status, String linkTarget, @Nullable Entry base)
       throws IOException {
-    long poolId = base == null ? 0 : base.poolId(); // the number of the receiver's spare hard link
+    long poolId = base == null ? 0 : base.poolId(); // ID of the receiver's link for renames
     if (!status.isRegular()) {
       Entry.ChangeStamp stamp = stamps.beforeReading(inode, status);
       Attributes attributes = Attributes.of(inode, status, pass.idMapping());
@@ -45,13 +46,13 @@ final class ContentSender implements AutoCloseable {
       attributes.write(out);
       return new Entry(name, status.type(), status.device(), linkTarget, 0, poolId, stamp);
     }
-    try (Inode file = inode.open(false)) {
+    try (Inode file = inode.open(false)) { // read-only
       Step.OPEN.write(out, name);
       out.writeBoolean(base == null);
       Entry.ChangeStamp stamp;
       long chunkListOffset;
-      if (base != null && base.hasContentOf(status)) {
-        stamp = Entry.ChangeStamp.of(status, true);
+      if (base != null && base.hasContentOf(status)) { // unchanged, by inode, size and times
+        stamp = Entry.ChangeStamp.of(status, true); // true: the ctime is reliable
         chunkListOffset = base.chunkListOffset();
         reportSkipped(status);
       } else {
@@ -70,7 +71,7 @@ final class ContentSender implements AutoCloseable {
     }
   }
 
-  /** Sends the changed chunks. If the file shrinks, the copy ends in a hole until the next pass. */
+  /** Sends the changed chunks. If the file shrinks meanwhile, the copy ends in a hole for now. */
   private void sendChunks(Inode file, FileStatus status, @Nullable Entry base) throws IOException {
     RemoteChunks remote =
         new RemoteChunks(base == null ? null : chunkLists.readFrom(base.chunkListOffset(), 1024));

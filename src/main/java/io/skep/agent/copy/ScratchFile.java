@@ -17,7 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** A temporary file for data too large for the heap. It is unlinked, so a crash leaves nothing. */
+/** A temporary file for file lists too large for the heap. Unlinked, so a crash leaves nothing. */
 final class ScratchFile implements Closeable {
   private final Path directory;
   private final FileChannel file;
@@ -46,7 +46,6 @@ final class ScratchFile implements Closeable {
     return written + buffered;
   }
 
-  /** Returns a stream of the data appended so far, starting at a position. */
   DataInputStream readFrom(long position, int bufferSize) throws IOException {
     flush();
     return new DataInputStream(new Reader(position, bufferSize));

@@ -57,7 +57,7 @@ record ContainerSwap(EngineApi api, Engine engine) {
     if (!mountSources(created).containsAll(mountSources(previous))) {
       return Optional.of("mounts");
     }
-    // The /etc/hosts entry for the container's own service must still have its address.
+    // An /etc/hosts entry that only the previous container has must point to its new address.
     List<String> addresses = created.at(NETWORKS).findValuesAsText("IPv4Address");
     List<String> hosts = texts(created.at("/HostConfig/ExtraHosts")).toList();
     return texts(previous.at("/HostConfig/ExtraHosts"))
@@ -91,15 +91,12 @@ record ContainerSwap(EngineApi api, Engine engine) {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * Gives the previous container the new one's networks. Reconnects even to networks that both
-   * have, because the engine may have recreated them with other IDs.
-   */
+  /** Reconnects even to networks that both have, as the engine may have given them new IDs. */
   private void copyNetworks(JsonNode created, JsonNode previous) {
     String id = previous.path("Id").asText();
     EngineNetworks networks = new EngineNetworks(api);
-    // Leave the other networks, except those a user connected. An overlay's name on the engine
-    // changes when a local network of the same name is created or removed.
+    // Disconnect from networks that the new container lacks, unless a user connected them. An
+    // overlay's name on the engine changes when a local network of that name comes or goes.
     previous
         .at(NETWORKS)
         .propertyStream()

@@ -19,10 +19,10 @@ import java.util.Optional;
  * the original's settings in a label, so that the original can be restored.
  */
 final class GatewayNetwork {
-  /** The prefix of container interface names in this network, where it is not {@code eth}. */
+  /** The prefix of container interface names in this network before Docker 28. */
   static final String INTERFACE_PREFIX = "ethgw";
 
-  /** Used to keep {@code eth0} for the overlay before Docker 28, which can name interfaces. */
+  /** Keeps {@code eth0} free for the overlay; only Docker 28 and later can name interfaces. */
   private static final String INTERFACE_PREFIX_OPTION = "com.docker.network.container_iface_prefix";
 
   private static final List<String> COPIED_FIELDS =
@@ -107,7 +107,7 @@ final class GatewayNetwork {
     return body;
   }
 
-  /** Removes this node's unused network and restores any original; returns whether it is gone. */
+  /** Removes the network if unused, and restores any it replaced; returns whether it is gone. */
   boolean removeIfUnused(JsonNode network) {
     String original = network.path("Labels").path(TaskLabels.NETWORK_OLD_SETTINGS).asText();
     try {

@@ -33,7 +33,7 @@ public final class OverlayNames {
   /** The IPv6 subnet of {@link #GATEWAY_BRIDGE}, the same on every node. */
   public static final String GATEWAY_SUBNET6 = "fd53:6b65:7002::/64";
 
-  /** The node's DNS address for containers whose overlay has its gateway address on the host. */
+  /** The link-local address at which containers reach the DNS server of their node. */
   public static final String NAME_SERVER = "169.254.53.53";
 
   private static final List<Path> DISABLE_IPV6_SYSCTLS =
@@ -103,10 +103,8 @@ public final class OverlayNames {
   }
 
   /**
-   * Returns the address of the node's DNS server for a container in these networks. A container
-   * with only internal networks can reach the node only at their gateway address.
-   *
-   * @param hasOtherNetworks whether the container is also in other networks
+   * Returns the address of the node's DNS server for a container in these overlay networks. A
+   * container with only internal networks can reach the node only at their gateway address.
    */
   public static String nameServer(Collection<OverlayNetwork> networks, boolean hasOtherNetworks) {
     return hasOtherNetworks || !networks.stream().allMatch(OverlayNetwork::internal)

@@ -78,7 +78,7 @@ public final class NetlinkEvents implements Closeable {
 
   /** Is also notified of the changes that this process makes. */
   public interface Listener {
-    /** A device was added, changed or deleted. The argument has no addresses. */
+    /** A device was added, changed or deleted. Its IP addresses are not filled in. */
     void onLinkChange(Link device, boolean deleted);
 
     /** An address, a route or a neighbour of the device with this index has changed. */

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps the sockets that reserve published ports: a few in this process, larger numbers in a child
  * process. Each open file slows every process that the Skep daemon starts; 10,000 cost 50 ms. The
  * child exits when its input closes, and so with the daemon. Sockets are named {@code
- * PROTOCOL/PORT/ADDRESS}; {@link PortSockets} defines the commands "+", "*" (open) and "-" (close).
+ * PROTOCOL/PORT/ADDRESS}. A command is a name prefixed with "+" (open), "*" (open despite lingering
+ * connections) or "-" (close); the response has one digit per command, 0 if the port is in use.
  */
 final class PortHolder implements Closeable {
   private static final int MAX_IN_PROCESS = 200;

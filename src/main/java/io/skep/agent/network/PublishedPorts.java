@@ -45,7 +45,7 @@ final class PublishedPorts implements Closeable {
   private final PortHolder holder = new PortHolder();
   private Set<PublishedPort> desired = Set.of();
 
-  /** Each desired port's sockets, named PROTOCOL/PORT/ADDRESS as {@link PortSockets} expects. */
+  /** Each desired port's sockets, named PROTOCOL/PORT/ADDRESS; an empty address means all. */
   private Map<PublishedPort, List<String>> sockets = Map.of();
 
   /** Whether any port is limited to some addresses, so that the host's addresses matter. */
@@ -134,7 +134,7 @@ final class PublishedPorts implements Closeable {
       if (port.protocol().equals("sctp")) {
         addresses = List.of(); // Java has no sockets for SCTP.
       } else if (port.overlapsHostResolver()) {
-        // A wildcard socket would lock out DNS servers that listen on loopback only.
+        // Port 53: a wildcard socket would lock out DNS servers that listen on loopback only.
         addresses =
             addressesIn(
                 port.scope(),
@@ -170,7 +170,7 @@ final class PublishedPorts implements Closeable {
         .toList();
   }
 
-  /** The host's addresses, except those of Skep's devices ("vxm" is the mesh's) and name server. */
+  /** The host's addresses, except those of Skep's devices (vxm: mesh VXLAN) and name server. */
   private static List<InetAddress> readHostAddresses() {
     return HostAddresses.of(
             device -> !OverlayNames.isOverlayBridge(device) && !device.matches("vxm|skep.*"))
@@ -190,7 +190,6 @@ final class PublishedPorts implements Closeable {
     }
   }
 
-  /** Whether the routing mesh owns the port on this node. */
   boolean owns(PublishedPort port) {
     return desired.contains(port) && !occupiedByOthers.contains(port);
   }
@@ -199,7 +198,7 @@ final class PublishedPorts implements Closeable {
     return occupiedByOthers;
   }
 
-  /** The published ports that other programs occupy, as in {@code 8080/tcp}. Thread-safe. */
+  /** The ports that others occupy, except localhost:53, as in {@code 8080/tcp}. Thread-safe. */
   List<String> describeOccupied() {
     return occupiedByOthers.stream()
         .filter(port -> port.number() != PublishedPort.DNS_PORT || !port.equals(port.atLocalhost()))

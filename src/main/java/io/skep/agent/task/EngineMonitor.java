@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that watches the Docker Engine for the agent: whether it responds, its description, and
- * container events. Also lists all containers at intervals, because events can be missed.
+ * The actor that watches the Docker Engine for the agent: whether it responds, its description (as
+ * in {@code docker info}), and container events. Also lists all containers at intervals, because
+ * events can be missed.
  */
 public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(EngineMonitor.class);
@@ -52,7 +53,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   /** Tasks have been assigned: check soon that the engine responds. */
   public record CheckSoon() implements Command {}
 
-  /** Stop and remove the container of this name, which belongs to no task, unless renamed since. */
+  /** Stop and remove a container that belongs to no task. By name, so a renamed one is spared. */
   record RemoveOrphan(String container) implements Command {}
 
   /** Remove the networks that were created for tasks, except those with these IDs. */
@@ -96,7 +97,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   private @Nullable NodeDescription description;
   private boolean connected;
   private int pendingDescribes;
-  private @Nullable NodeCondition condition;
+  private @Nullable NodeCondition condition; // the engine's reported fault; null while it works
 
   /** The networks to keep while the removal of the others is incomplete; otherwise null. */
   private @Nullable Set<String> networksToKeep;
@@ -210,7 +211,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   }
 
   private Behavior<Command> onEvent(EventReceived message) {
-    if (timers.isTimerActive(Tick.HANG_TIMEOUT)) {
+    if (timers.isTimerActive(Tick.HANG_TIMEOUT)) { // an event shows that the engine is alive
       timers.startSingleTimer(Tick.HANG_TIMEOUT, AgentSettings.ENGINE_HANG_TIMEOUT);
     }
     String task = message.event().task();
@@ -307,7 +308,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
   }
 
   private Behavior<Command> onDescribed(Described message) {
-    if (volumes.hasPendingDriver()) {
+    if (volumes.hasPendingDriver()) { // a CSI driver has not responded yet
       timers.startSingleTimer(new Redescribe(), VOLUME_DRIVER_RETRY);
     }
     if (!message.description().equals(description)) {

@@ -76,15 +76,15 @@ public final class TaskSteps {
   private final Engine engine;
   private final ContainerNetworks networks;
   private final TmpfsDirectory tmpfs;
-  private final TaskSockets sockets;
+  private final TaskSockets sockets; // per-task sockets to the swarm's API
   private final TaskWork work;
   private final ImagePuller images;
-  private final AwaitedImages awaitedImages;
-  private final FailedOutputs failedOutputs;
-  private final EarlierContainers earlierContainers;
+  private final AwaitedImages awaitedImages; // "pinned" images, which come from other nodes
+  private final FailedOutputs failedOutputs; // the last output of failed containers
+  private final EarlierContainers earlierContainers; // old ones that a task must wait for
   private final ProjectContainers composeContainers;
-  private final ExpectedVolumeStore expectedVolumes;
-  private final TaskVolumeCheck volumeCheck;
+  private final ExpectedVolumeStore expectedVolumes; // those that the leader expects here
+  private final TaskVolumeCheck volumeCheck; // blocks a task whose volume is lost or in use
   private final EngineCalls engineCalls;
   private final TaskStore store;
   private final AgentSettings settings;
@@ -110,6 +110,7 @@ public final class TaskSteps {
     this.images = new ImagePuller(engine, engineCalls, settings);
     this.awaitedImages = new AwaitedImages(engine, engineCalls, settings.callTimeout());
     this.failedOutputs = new FailedOutputs(engine, engineCalls);
+    // Other Skep daemons may run on this host, and their containers must be left alone.
     HostDaemons daemons =
         new HostDaemons(
             node,
@@ -119,7 +120,7 @@ public final class TaskSteps {
                     .unavailableReason()
                     .filter(ContainerNetworks.OTHER_DAEMON::equals)
                     .isPresent());
-    var _ = engineCalls.runWithoutLimits(daemons::holdLock);
+    var _ = engineCalls.runWithoutLimits(daemons::holdLock); // marks this daemon as live
     this.earlierContainers =
         new EarlierContainers(node, engine, engineCalls, settings.callTimeout(), daemons::isLive);
     this.composeContainers = new ProjectContainers(engine);
@@ -169,7 +170,7 @@ public final class TaskSteps {
         });
   }
 
-  /** Answers the leader's query for the state of the local volumes that it expects here. */
+  /** Answers the leader's query for the state of local volumes. */
   public CompletableFuture<AgentAnswer> checkVolumes(AgentQuestion.CheckVolumes request) {
     return engineCalls.run(
         settings.callTimeout(),
@@ -185,9 +186,7 @@ public final class TaskSteps {
     return settings.waitReportDelay();
   }
 
-  /**
-   * Stops containers that this host ran under earlier node IDs; the next periodic check retries.
-   */
+  /** Stops containers that this host ran under earlier node IDs. A periodic check retries. */
   void stopFormerContainers() {
     var _ = engineCalls.run(settings.callTimeout(), earlierContainers::stopLeftovers);
   }
@@ -210,7 +209,7 @@ public final class TaskSteps {
         () -> {
           TaskStore.Contents contents = store.readAll();
           List<String> unreadable = new ArrayList<>(contents.unreadable());
-          earlierContainers.setRestoredNodes(store.readFormerNodes(unreadable));
+          earlierContainers.setRestoredNodes(store.readFormerNodes(unreadable)); // from a backup
           try {
             sockets.resume(contents.tasks().stream().map(StoredTask::task).toList());
             tmpfs.retainOnly(
@@ -305,7 +304,7 @@ public final class TaskSteps {
           if (cancelled.getAsBoolean()) {
             return new StepDone(StepResult.UNCHANGED);
           }
-          return new SharedContainers(engine)
+          return new SharedContainers(engine) // those whose namespaces or volumes it joins
               .waitReason(task)
               .<TaskMessage>map(Blocked::new)
               .or(

@@ -50,7 +50,7 @@ public final class NodeVolumes {
   private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
 
   private final VolumeDrivers drivers;
-  private final VolumeUsers users;
+  private final VolumeUsers users; // finds the containers that mount a volume
   private final InstantSource clock;
   private final DriverDescriptions descriptions;
   private final Map<VolumeId, VolumeState> volumes = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ public final class NodeVolumes {
   private static final class VolumeState {
     long version; // of the newest request; a request with a lower one is outdated
     boolean busy;
-    @Nullable VolumeHandle handle;
+    @Nullable VolumeHandle handle; // null unless the volume is mounted
     @Nullable Permit permit;
   }
 
@@ -74,7 +74,6 @@ public final class NodeVolumes {
     this.descriptions = new DriverDescriptions(drivers);
   }
 
-  /** Adds the information from the CSI drivers to Docker's description of the node. */
   public NodeDescription withDrivers(NodeDescription ofEngine) {
     return ofEngine.withDrivers(descriptions.read());
   }
@@ -114,6 +113,7 @@ public final class NodeVolumes {
     Map<TaskId, VolumeDriver.Mounted> mounts = new HashMap<>();
     try (VolumeDriver driver = open(handle, DRIVER_TIMEOUT)) {
       for (TaskId task : request.tasks()) {
+        // Readers get a read-only mount only if the access mode allows just one writing node.
         boolean writes =
             request.writers().contains(task) || !handle.mode().mountsReadersSeparately();
         mounts.put(task, byWritable.computeIfAbsent(writes, _ -> driver.mount(handle, writes)));
@@ -122,7 +122,7 @@ public final class NodeVolumes {
     return mounts;
   }
 
-  /** Confirms that tasks can no longer use a volume; unmounts it if the request is for all. */
+  /** Confirms that the tasks no longer use a volume. No tasks means all, and unmounts it. */
   public AgentAnswer unmount(AgentQuestion.UnmountVolume request, NodeId ownNodeId) {
     VolumeHandle handle = request.volume();
     Predicate<TaskId> isAffected =
@@ -205,7 +205,7 @@ public final class NodeVolumes {
         .anyMatch(each -> isAffected.test(each.getKey()) && each.getValue().contains(volume));
   }
 
-  /** Protects a task's mounts until {@link #endStart}; empty if it lacks a valid permit for one. */
+  /** Returns a task's mounts, which stay until {@link #endStart}; empty without valid permits. */
   public synchronized Optional<Map<VolumeId, VolumeDriver.Mounted>> beginStart(AssignedTask task) {
     Map<VolumeId, VolumeDriver.Mounted> mounts = new HashMap<>();
     for (TaskVolume each : task.dependencies().volumes()) {

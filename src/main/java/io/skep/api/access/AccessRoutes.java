@@ -58,7 +58,7 @@ public record AccessRoutes(ManagerGate gate) {
         writeHandler((request, response) -> PolicyRequests.grant(request.json())));
     routes.post(
         PATH + "/protection",
-        // what needs approval
+        // the rules on which requests need a second person's approval
         writeHandler((request, response) -> PolicyRequests.protection(request.json())));
     routes.post(PATH + "/credentials", writeHandler(this::issueCredential));
     routes.delete(
@@ -67,7 +67,7 @@ public record AccessRoutes(ManagerGate gate) {
     new ApprovalRoutes(gate).addWriteRoutes(routes);
   }
 
-  /** Adds the route on which the leader receives the other managers' approval events. */
+  /** Adds the route by which other managers have the leader log approval events. */
   public void addInternal(Router.Builder routes) {
     ApprovalLog.addTo(routes, gate);
   }
@@ -141,7 +141,7 @@ public record AccessRoutes(ManagerGate gate) {
 
   private AccessEvent issueCredential(ApiRequest request, ObjectNode response) {
     JsonNode body = request.json();
-    AccessEnabled ca = policy().ca(); // the CA for client certificates
+    AccessEnabled ca = policy().ca(); // that event holds the CA for client certificates
     if (ca == null) {
       throw new ApiException(400, "access control is off: run 'skep access enable'");
     }

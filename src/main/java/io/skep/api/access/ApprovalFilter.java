@@ -28,7 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the two-person rule: rejects a protected request with 403 until a second person has
- * approved it and the client repeats it. See {@code docs/access.md}.
+ * approved it and the client repeats it. A {@link RouteRule} says which objects a route needs
+ * rights on (its scope), and how its requests are audited (its recording). See {@code
+ * docs/access.md}.
  */
 record ApprovalFilter(ApprovalLog log) {
   private static final Logger LOG = LoggerFactory.getLogger(ApprovalFilter.class);
@@ -39,7 +41,7 @@ record ApprovalFilter(ApprovalLog log) {
   static boolean appliesTo(RouteRule rule) {
     return rule.scope() == Scope.CONTAINER
         ? rule.recording() == RecordingMode.CONTAINER_ACCESS
-        // shared: belongs to the swarm, not to one host
+        // SOME: the route needs rights on no particular object, as a registry login does.
         : rule.kind().isSwarmScoped() && rule.scope() != Scope.SOME && !rule.method().equals("GET");
   }
 
@@ -101,6 +103,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
     if (isSingleUse) {
       Approved approved = new Approved(id, Objects.requireNonNull(approval.approver()));
+      // If the request writes swarm events, these record the use of the approval.
       boolean isLogged =
           (rule.recording() == RecordingMode.BY_EVENTS
                   || rule.recording() == RecordingMode.BY_EVENTS_OR_NODE)
@@ -112,7 +115,7 @@ record ApprovalFilter(ApprovalLog log) {
     }
   }
 
-  /** Drops cluster-volume actions during an upgrade, because older nodes lack that kind. */
+  /** Drops cluster-volume actions during an upgrade, because older nodes cannot read them. */
   private static List<Action> storableActions(List<Action> actions, ActiveSwarm swarm) {
     return swarm.view().current().supports(Feature.CLUSTER_VOLUMES)
         ? actions
@@ -120,8 +123,8 @@ record ApprovalFilter(ApprovalLog log) {
   }
 
   /**
-   * Returns the ID of the approval that a request needs. An open approval covers only the changes
-   * that it lists, so the request gets a different ID if it would now change more.
+   * Returns the ID of the approval that a request needs. A pending or granted ("open") approval
+   * covers only the changes it lists, so the request gets another ID if it would now change more.
    */
   private static String approvalId(
       ActiveSwarm swarm, AccessEnabled ca, String identity, RequestActions actions) {
@@ -141,7 +144,7 @@ record ApprovalFilter(ApprovalLog log) {
         : baseId;
   }
 
-  /** Hashes the request with the clients' CA key, so that the ID reveals nothing about the body. */
+  /** Hashes the request with the client CA's private key, so the ID reveals nothing of the body. */
   private static String approvalId(ActiveSwarm swarm, AccessEnabled ca, String identity) {
     return Tokens.fingerprint(ClientCaKey.decrypt(swarm, ca) + identity).substring(0, ID_LENGTH);
   }

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authenticates API clients and looks up their rights. Access control is on once the policy has a
- * CA. Thread-safe.
+ * Authenticates API clients and looks up their rights. Access control is on once the policy, which
+ * is part of the view (the swarm's state), has a CA. Thread-safe.
  */
 public final class Identities {
   private static final Logger LOG = LoggerFactory.getLogger(Identities.class);
@@ -40,7 +40,7 @@ public final class Identities {
       List.of("unix:root", "unix:" + System.getProperty("user.name"));
 
   private final SwarmLifecycle lifecycle;
-  private final Sessions sessions;
+  private final Sessions sessions; // sign-ins to the dashboard
 
   /** Exists if access control is on. Read while a locked or starting manager lacks the policy. */
   private final Path enabledMarker;
@@ -73,7 +73,7 @@ public final class Identities {
     }
   }
 
-  /** Grants a local task a role, even with access control off. A null role means all rights. */
+  /** Grants a role to a task that uses the API, even with access control off; null means admin. */
   public void grantTaskRole(Principal task, @Nullable String role) {
     taskRoles.put(task, role == null ? ADMIN : role);
   }
@@ -105,7 +105,6 @@ public final class Identities {
             && Files.notExists(enabledMarker));
   }
 
-  /** Returns the rights that an authenticated client has now. */
   public Rights rights(Principal client) {
     if (client.isTask()) {
       return policy().rightsOfRole(taskRoles.getOrDefault(client, ""));
@@ -137,7 +136,7 @@ public final class Identities {
           ? Optional.empty()
           : findHolder("certificate", Tokens.fingerprint(certificate));
     }
-    // A container's socket acts with the credential that the container was created with.
+    // A container on its own API socket acts with the credential of the client that created it.
     if (!peer.credential().isEmpty()) {
       return sessions
           .find(peer.credential())

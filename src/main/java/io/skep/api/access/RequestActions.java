@@ -36,7 +36,7 @@ record RequestActions(
 
   /** How carrying out the request affects its approval. */
   enum Effect {
-    /** As the route's rule says. */
+    /** The route's audit mode decides when the approval is used up. */
     DEFAULT,
     /** The Docker engine carries it out, so the event log will not show the result. */
     BY_ENGINE,
@@ -90,7 +90,7 @@ record RequestActions(
     return List.copyOf(needs.keySet());
   }
 
-  /** Names an action's object in a denial; for a privileged action, by default the target. */
+  /** Names an action's object in a denial; for root access to a host, by default the target. */
   String nameOf(Action action, RouteRule rule) {
     String name = needs.getOrDefault(action, "");
     return name.isEmpty() && action.verb() == Verb.PRIVILEGED && action.kind() == rule.kind()

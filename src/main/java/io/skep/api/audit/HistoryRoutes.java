@@ -95,6 +95,7 @@ public record HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
     if (!newest.hasNext()) {
       throw HistoryErrors.notFound(view, kind + " " + nameOrId + " not found");
     }
+    // Streams the array; a header lists earlier objects that had the same name.
     ApiResponse response = new HistoryLists(diskExecutor).array(newest);
     return object == null
         ? response
@@ -135,7 +136,7 @@ public record HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
     }
 
     ObjectNode json(LoggedEvent event) {
-      if (event.recorded().event() instanceof EmptiedEvent) { // its content was erased
+      if (event.recorded().event() instanceof EmptiedEvent) { // retention has erased its content
         return EventJson.of(event, EventSummary.of(live.current(), event));
       }
       viewBefore =

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The routes that show and cancel moves of local volumes between nodes. They run on the leader,
- * because only the leader knows the progress of transfers.
+ * because only it knows the progress of transfers. The "view" is the swarm's current state.
  */
 public record MoveRoutes(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
@@ -78,7 +78,7 @@ public record MoveRoutes(ManagerGate gate) {
     ErrorResponses.requireDone(result);
   }
 
-  /** Finds the newest move of a service, slot or source node, or else a move by id prefix. */
+  /** Finds the newest move of a service, replica or source node, or else a move by ID prefix. */
   private static MoveId find(SwarmView view, String name) {
     Moves moves = view.shared().moves();
     List<MoveId> all = moves.newestFirst();

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates and executes requests that create, update or roll back a service. A "view" is a
  * snapshot of the swarm's state, and "login" and "auth" both mean registry credentials.
+ * "Automation" is autoscaling, schedules and image tracking; a {@link ServiceWrite} holds a
+ * request's command.
  */
 public final class ServiceChanges {
   private static final Set<String> REGISTRY_AUTH_SOURCES = Set.of("", "spec", "previous-spec");
@@ -106,7 +108,6 @@ public final class ServiceChanges {
     return found;
   }
 
-  /** Rolls a service back to the given revision; the response is the same as for an update. */
   public static CompletionStage<ApiResponse> rollBack(
       ActiveSwarm swarm, ApiRequest request, String nameOrId, Revision revision) {
     SwarmView view = swarm.view().current();
@@ -119,7 +120,8 @@ public final class ServiceChanges {
 
   private static CompletionStage<ApiResponse> send(
       ActiveSwarm swarm, ApiRequest request, ServiceWrite write) {
-    // Warn that other registry credentials were used only if the client sent its own.
+    // If the registry refuses the command's login, a stored one may be used instead. Warn about
+    // that only if the client sent its own.
     boolean clientSentAuth = ServiceWrite.sentAuth(request).isPresent();
     return new LoginSelector(swarm)
         .select(write.requestedSpec().image(), write.commandAuth(), write.fallbackAuths())
@@ -198,10 +200,7 @@ public final class ServiceChanges {
     }
   }
 
-  /**
-   * Returns the spec in the form that commands take; throws {@link ApiException} if it is invalid.
-   * Conflicts with other objects are checked when the command is executed.
-   */
+  /** Returns the spec for a command, or throws. The command checks conflicts with other objects. */
   public static ServiceSpec validatedSpec(
       SwarmView view, ServiceSpec sent, @Nullable Found<ServiceId, Service> before) {
     ServiceSpec spec =
@@ -214,11 +213,11 @@ public final class ServiceChanges {
     ErrorResponses.throwIfRejected(
         ServiceSpecs.validate(before == null ? null : before.value().spec(), spec));
     ErrorResponses.throwIfRejected(TemplateChecks.firstError(spec));
-    DockerSocketLabels socket = DockerSocketLabels.of(spec);
+    DockerSocketLabels socket = DockerSocketLabels.of(spec); // the tasks' access to Skep's API
     if (before == null || !socket.equals(DockerSocketLabels.of(before.value().spec()))) {
       ErrorResponses.throwIfRejected(socket.checkRole(view.policy().roleNames()));
     }
-    return ServiceSpecs.forCommand(sent, spec);
+    return ServiceSpecs.forCommand(sent, spec); // may leave the replicas to the autoscaler
   }
 
   private static String generateName(SwarmView view) {
@@ -227,7 +226,7 @@ public final class ServiceChanges {
     return view.serviceNamed(name).isEmpty() ? name : name + random.nextInt(1, 1_000_000);
   }
 
-  /** Refuses predefined networks in the deprecated field of the spec. */
+  /** Refuses predefined networks in the deprecated {@code Spec.Networks}. */
   private static void rejectLegacyNetworks(ServiceSpec sent) {
     List<NetworkAttachment> networks = sent.networks();
     if (networks != null
@@ -237,7 +236,7 @@ public final class ServiceChanges {
     }
   }
 
-  // Reported like an error of Swarm's managers (true), whose messages include the gRPC code.
+  // byManager = true: as in Swarm's managers, the message includes the gRPC code.
   private static ApiException migrationRequired() {
     return ErrorResponses.of(
         new SpecFault(

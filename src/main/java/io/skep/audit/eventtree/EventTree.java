@@ -63,11 +63,11 @@ public final class EventTree implements AutoCloseable {
 
   private void onEvents(List<StoredEvent> events) {
     try {
-      if (events.getFirst().place() != EventPlace.LIVE) { // in the archived part of the log
+      if (events.getFirst().place() != EventPlace.LIVE) { // already archived, so not hashed here
         return;
       }
       if (events.getFirst().persistenceId().equals(LogStart.PLACEHOLDER_ID)) {
-        skipArchived(events.getFirst().index());
+        skipArchived(events.getFirst().index()); // this event stands for all archived ones
         return;
       }
       List<Hash> leaves = events.stream().map(EventTree::leaf).toList();
@@ -91,7 +91,7 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  /** If the tree lacks events that are already archived, resumes from the hashes in the log. */
+  /** If the tree lacks archived events, resumes from the hashes that the log stores for them. */
   private void skipArchived(long archived) {
     if (files.range().size() < archived) {
       byte[] rightEdge =
@@ -201,10 +201,7 @@ public final class EventTree implements AutoCloseable {
         : Optional.empty();
   }
 
-  /**
-   * Returns a tile's leaves, each prefixed with its length in two bytes; empty if the tree does not
-   * reach that far, or they are archived.
-   */
+  /** Like {@link #tile}, but returns the leaves' data, each prefixed with a two-byte length. */
   public Optional<byte[]> entries(TilePath tile) {
     long first = tile.index() * TilePath.WIDTH + 1;
     if (first + tile.width() - 1 > files.range().size() || first <= log.lastArchivedIndex()) {

@@ -81,6 +81,7 @@ final class TreeFiles implements SubtreeHashes {
   }
 
   private static TreeFiles read(Path directory, List<String> lines) {
+    // Lines: the format, the archived leaves (format 2 only), the size, then one peak each.
     int headerLines = lines.indexOf(FORMAT_WITH_ARCHIVE) == 0 ? 3 : 2;
     if (lines.size() < headerLines || (headerLines == 2 && !lines.getFirst().equals(FORMAT))) {
       throw new IllegalArgumentException(FRONTIER + " (expected: " + FORMAT + ")");
@@ -93,7 +94,7 @@ final class TreeFiles implements SubtreeHashes {
             lines.stream().skip(headerLines).map(Hash::parse).toList()));
   }
 
-  /** Throws unless the level files yield the subtree hashes that the frontier file lists. */
+  /** Throws unless the level files yield the subtree roots ("peaks") in the frontier file. */
   private void checkFrontier() {
     if (!rangeAt(range.size()).peaks().equals(range.peaks())) {
       throw new IllegalArgumentException(
@@ -251,7 +252,6 @@ final class TreeFiles implements SubtreeHashes {
     return directory.resolve("level-" + level + (from == 0 ? "" : ".from-" + from));
   }
 
-  /** How many hashes a level has in a tree of this size. */
   static long hashCount(long size, int level) {
     int height = level * TilePath.HEIGHT;
     return height < Long.SIZE ? size >> height : 0;

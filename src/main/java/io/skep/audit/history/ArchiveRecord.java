@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshot of the swarm's state that is written to the event log when old events move to the
  * archive. It is stored as a series of events of one entity, named after the last archived index.
- *
- * @param events the chunks of the snapshot, followed by the event {@code archived}
+ * The {@code events} are the snapshot's chunks ("parts"), followed by the event {@code archived}.
  */
 public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) {
   /** The snapshot bytes per event, limited so that the event fits into a Raft entry. */
@@ -94,7 +93,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
     }
   }
 
-  /** Returns a placeholder for all archived events, which loads the snapshot lazily. */
+  /** Returns one event that stands in for all archived ones, and loads the snapshot lazily. */
   public LoggedEvent placeholder() {
     Meta meta = LoggedEvents.of(events.getLast()).recorded().meta();
     AtomicReference<@Nullable ArchivedState> cached = new AtomicReference<>();
@@ -103,7 +102,7 @@ public record ArchiveRecord(HistoryArchived archived, List<StoredEvent> events) 
         persistenceId(archived.index()),
         new Recorded<>(meta.withTime(archived.time(), meta.clockOffset()), archived),
         null,
-        EventPlace.LIVE,
+        EventPlace.LIVE, // not in the archived range
         () ->
             Objects.requireNonNull(cached.updateAndGet(known -> known == null ? state() : known)));
   }

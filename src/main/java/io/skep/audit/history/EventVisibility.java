@@ -17,14 +17,14 @@ import java.util.function.Function;
 
 /**
  * Filters and redacts events and swarm state by a client's read permissions ({@link
- * HistoryVisibility}). Reads from disk unless the client may read everything. Each request needs
- * its own instance.
+ * HistoryVisibility}). Unless the client may read everything, each check reads past events from
+ * disk. Each request needs its own instance.
  */
 public final class EventVisibility {
   private final HistoryVisibility permissions;
   private final boolean isUnrestricted;
   private final Function<String, EntityEvents> entities;
-  private final EventTopics topics; // an event's kind, labels and owner, for access checks
+  private final EventTopics topics; // gives an event's kind, labels and owner, for access checks
 
   /** {@code entities} returns an entity's events by its persistence id. */
   public EventVisibility(HistoryVisibility permissions, Function<String, EntityEvents> entities) {
@@ -58,7 +58,6 @@ public final class EventVisibility {
         || entities.apply(persistenceId).from(1).map(LoggedEvents::of).anyMatch(this::canSee);
   }
 
-  /** Returns the events that the client may see, redacted. */
   public List<LoggedEvent> visibleEvents(List<LoggedEvent> events) {
     return isUnrestricted
         ? events
@@ -90,9 +89,9 @@ public final class EventVisibility {
   }
 
   /**
-   * Filters the state before a visible event, against which the event is described. If the event
-   * made a service visible to the client, the old spec is hidden, so that the description lists
-   * only the new labels.
+   * Returns the state from before a visible event, as the base for describing what the event
+   * changed. If the event made a service visible to the client, the old spec is replaced by the new
+   * one without labels, so that the description shows only the labels as changed.
    */
   public SwarmView visibleStateBefore(SwarmView before, LoggedEvent event) {
     if (isUnrestricted || event.kind() != EntityKind.SERVICE || canSeeBeforeAndAfter(event)) {

@@ -15,10 +15,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A public key in the text form of C2SP {@code signed-note}: {@code NAME+ID+KEY}.
- *
- * @param name identifies the key's owner
- * @param key the raw key, without its X.509 header
+ * A public key in the text form of C2SP {@code signed-note}: {@code NAME+ID+KEY}. The name
+ * identifies the key's owner; the key is raw, without its X.509 header.
  */
 public record VerifierKey(String name, Type type, byte[] key) {
   private static final String ED25519_X509_HEADER = "302a300506032b6570032100";
@@ -100,7 +98,6 @@ public record VerifierKey(String name, Type type, byte[] key) {
     return ByteBuffer.wrap(digest.digest(key)).getInt();
   }
 
-  /** Whether the signature of the text is valid for this key. */
   boolean verifies(String text, byte[] signature) {
     ByteBuffer in = ByteBuffer.wrap(signature);
     if (type != Type.ED25519 && in.remaining() < Long.BYTES) {

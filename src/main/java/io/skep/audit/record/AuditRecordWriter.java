@@ -25,17 +25,14 @@ import java.util.concurrent.CompletionStage;
 /**
  * Writes the audit records of API requests, which nodes send to the leader, to the event log. A
  * node can only report about itself: its records get its ID, and cannot refer to the tasks of other
- * nodes.
+ * nodes. A one-off task ({@code skep run}) is recorded under the service it originates from.
  */
 public record AuditRecordWriter(LiveView view, Commands commands, InstantSource clock) {
   /** Actions that stop or pause a container. {@code skep why} looks them up by task. */
   private static final Set<String> TASK_ACTIONS =
       Set.of("stop", "kill", "remove", "restart", "pause", "unpause");
 
-  /**
-   * Writes the records that are not in the log yet, in order; the stage fails with {@link
-   * DeliveryException} if one was not written.
-   */
+  /** Writes the records not yet in the log, in order; may fail with {@link DeliveryException}. */
   public CompletionStage<Void> accept(
       NodeId node, boolean isFromLeader, List<RequestRecord> records) {
     if (!view.current().supports(Feature.REQUEST_RECORDS)) {
@@ -71,10 +68,10 @@ public record AuditRecordWriter(LiveView view, Commands commands, InstantSource 
             clock.instant(),
             !client.isClient()
                 ? Principal.node(node)
-                : isFromLeader ? client : client.viaManager(node),
+                : isFromLeader ? client : client.viaManager(node), // adds "@node" to the name
             Cause.command(request, record.request()),
-            isManager(node) ? record.approved() : null);
-    List<String> command = record.command();
+            isManager(node) ? record.approved() : null); // a second person's approval
+    List<String> command = record.command(); // run in a container, as by exec; else null
     CompletionStage<CommandResult> result =
         command == null
             ? commands.idempotentRequest(entity, served, meta)

@@ -40,11 +40,11 @@ public final class Retention {
   private final BooleanSupplier cancelled;
   private final HistoryRetention history;
   private final HistoryArchiver archiver;
-  private final RefusalRetention refusals; // for the events of refused commands
+  private final RefusalRetention refusals; // removes the records of refused commands
   private final RetentionSettings settings;
   private final boolean canArchive;
 
-  /** Whether the work left by a previous leader or an interrupted round is done. */
+  /** Whether the removal that a previous leader or an interrupted round began has been finished. */
   private volatile boolean caughtUp;
 
   private volatile Optional<String> lastLoggedProblem = Optional.empty();
@@ -86,6 +86,7 @@ public final class Retention {
   }
 
   private Optional<String> attempt() {
+    // While a downgrade to Skep 0.1.0 is possible, the log must stay readable for it.
     if (StorageFormatRules.staysDowngradable(view.current())) {
       return Optional.empty();
     }
@@ -154,7 +155,7 @@ public final class Retention {
           BLOCKED_PREFIX
               + "this manager has no skep.retention.archive (expected: the same as on the others, or off to end the archive)");
     }
-    while (history.advance()) {
+    while (history.advance()) { // moves the horizon one step
       pause(System.nanoTime());
     }
     return Optional.empty();
@@ -177,6 +178,7 @@ public final class Retention {
         : message;
   }
 
+  /** Sleeps four times as long as the work since {@code startNanos} took; throws if cancelled. */
   private void pause(long startNanos) {
     long until = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - startNanos);
     do {

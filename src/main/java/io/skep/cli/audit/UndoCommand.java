@@ -120,6 +120,7 @@ public final class UndoCommand implements Callable<Integer> {
                 stacks.stream().map(name -> "stack=" + UrlText.encode(name)))
             .collect(Collectors.joining("&"));
     JsonNode plan = apiClient.get(reveal.applyTo("/skep/v1/undo?" + query));
+    // A request that was a deployment is undone by a new deployment, which this command follows.
     if (plan.at("/steps/0/kind").asText().equals("deployment")) {
       return rollout.run(
           spec,
@@ -154,7 +155,7 @@ public final class UndoCommand implements Callable<Integer> {
       out.println(
           "nothing to do: it has been undone already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
-    } else if (consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)) {
+    } else if (consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)) { // scripts need --yes
       runSteps(apiClient, plan.path("steps"));
       out.println("done");
     }

@@ -91,7 +91,7 @@ public final class ApiClient implements AutoCloseable {
     return this;
   }
 
-  /** Accepts stale responses from now on; the listener receives the reason for each. */
+  /** From now on, accepts responses from a manager that may be out of date, and reports why. */
   public void allowStale(Consumer<String> listener) {
     onStale = listener;
   }
@@ -177,8 +177,8 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /**
-   * Whether the swarm has adopted this changed default behavior. A Skep daemon before 0.5.0 does
-   * not send the header, and has the defaults of its own release.
+   * Whether the swarm uses the new behavior of a default that a release has changed. A Skep daemon
+   * before 0.5.0 does not send the header, and has the defaults of its own release.
    */
   public boolean hasDefault(Default changed) {
     try (Response response = open("/_ping")) {
@@ -197,7 +197,7 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /** Returns the storage format number, by which releases are compared, from the Server header. */
+  /** Returns the daemon's storage format number, which orders releases, from its Server header. */
   private static int releaseFormat(Response response) {
     return Release.named(
             String.valueOf(response.getHeader("Server")).replaceFirst("^Skep/(\\S+).*", "$1"))
@@ -261,7 +261,7 @@ public final class ApiClient implements AutoCloseable {
   private Response execute(Request.Builder request) {
     host.openTunnel();
     host.authorization().ifPresent(value -> request.putHeader("Authorization", value));
-    String asOf = host.variable(PastMoment.AS_OF_ENV);
+    String asOf = host.variable(PastMoment.AS_OF_ENV); // asks for the state at a past time
     if (!asOf.isEmpty()) {
       request.putHeader(PastMoment.HEADER, asOf);
     }

@@ -60,13 +60,13 @@ public final class ApiClientOptions {
     return endpoint();
   }
 
-  /** Disables failover to the context's other hosts, for a command that changes one node. */
+  /** Disables failover among the hosts that a context lists, for a command about one node. */
   public ApiClientOptions onlyFirstHost() {
     allowFailover = false;
     return this;
   }
 
-  /** Uses the context that the Compose files name (empty for none); fails on a conflict. */
+  /** Uses the context that the Compose files name ("" for none); fails if another is selected. */
   public void useContextOfFiles(String name) {
     Optional<String> directoryContext = contextName();
     filesContext = name;
@@ -105,12 +105,10 @@ public final class ApiClientOptions {
     return new EndpointChoice(host, context, projectContext, allowFailover, environment);
   }
 
-  /** Returns a client with a read timeout, for responses that are not streamed. */
   public ApiClient connect() {
     return ApiClient.at(endpoint());
   }
 
-  /** Returns a client for streaming responses, without a timeout on reads. */
   public ApiClient streamingClient() {
     return ApiClient.streaming(endpoint());
   }

@@ -48,7 +48,7 @@ record HealthPrinter(PrintWriter out, ApiClient api) {
                       : "."));
     }
     health.path("warnings").forEach(each -> printLine("warning", each.asText()));
-    // Scripts depend on the lines for the healthy components.
+    // Always printed, because scripts parse the lines of the healthy components.
     components.getOrDefault(true, List.of()).forEach(part -> printLine(part.getKey(), OK));
     health
         .path("duties")
@@ -77,7 +77,7 @@ record HealthPrinter(PrintWriter out, ApiClient api) {
           // told=true selects the explanation that is worded for users.
           api.get("/skep/v1/why/" + kind + "/" + UrlText.encode(name) + "?told=true"), listCommand);
     } catch (CommandFailed _) {
-      out.println("Next: " + listCommand); // Fall back to generic advice.
+      out.println("Next: " + listCommand);
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Waits on the gossip among Docker Swarm's engines, which their overlay networks depend on. {@link
- * Progress#await} polls until the list of things that are waited for is empty.
+ * Progress#await} polls until its list is empty; on a timeout it returns what is missing.
  */
 record EngineGossip(ApiClient engine, Progress progress) {
   static final int PORT = 7946;
@@ -71,7 +71,7 @@ record EngineGossip(ApiClient engine, Progress progress) {
 
   /**
    * Waits until a Docker Swarm manager gossips, because a worker that starts first retries only
-   * after a minute. Checks the control port too, as until then the gossip port may still be Skep's.
+   * after a minute. Skep uses the same ports, so the manager port must not serve Skep's CA.
    */
   void awaitManager(List<String> managers) {
     Optional<String> _ =

@@ -31,12 +31,12 @@ public final class SshTunnel implements AutoCloseable {
   private static final Duration FAILOVER_CONNECT_TIMEOUT = Duration.ofSeconds(6);
 
   private final Path tempDir;
-  private final List<SshRoute> routes = new ArrayList<>(); // one for each host
+  private final List<SshRoute> routes = new ArrayList<>(); // how to reach the daemon on each host
   private final Fallbacks fallbacks;
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
-  private volatile SshRoute route;
+  private volatile SshRoute route; // the one in use
 
-  /** The ssh process that found the daemon. It keeps the SSH connection open. */
+  /** The ssh process that found the daemon. It keeps the shared SSH connection open. */
   private volatile @Nullable SshProcess loginProcess;
 
   private @Nullable IOException failure;
@@ -129,7 +129,7 @@ public final class SshTunnel implements AutoCloseable {
                     ? " belongs to another swarm than this context"
                     : " is no manager at present (" + found.header("Swarm") + ")"));
         SshRoute.closeInput(found.login());
-        var _ = found.login().exitCode();
+        var _ = found.login().exitCode(); // waits for ssh to exit
         lastResort = lastResort == null && !isOtherSwarm ? next : lastResort;
       } catch (IOException e) {
         problems.add(next.name() + " does not answer: " + e.getMessage());

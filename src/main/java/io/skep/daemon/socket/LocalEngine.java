@@ -26,7 +26,6 @@ final class LocalEngine implements AutoCloseable {
   /** Only dockerd's own events, which are rare: the stream is read only to notice its end. */
   private static final String EVENTS_PATH = "/events?filters=%7B%22type%22:%5B%22daemon%22%5D%7D";
 
-  /** A job that is retried from the start if it fails. */
   interface Job {
     void run() throws IOException, ExecutionException, InterruptedException;
   }

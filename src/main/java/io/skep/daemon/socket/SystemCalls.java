@@ -73,7 +73,6 @@ final class SystemCalls implements AutoCloseable {
     return descriptor;
   }
 
-  /** Makes a call that must succeed. */
   long call(Call call, long... arguments) throws IOException {
     long result = tryCall(call, arguments);
     if (result < 0) {

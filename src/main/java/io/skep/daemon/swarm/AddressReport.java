@@ -15,12 +15,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a node's addresses to the leader, which confirms with {@link Noted}. Methods block. */
+/** Reports a node's addresses to the leader; {@link Noted} is the empty reply. Methods block. */
 record AddressReport(ControlClient client) {
   /** Needed because a manager's old address may drop connections instead of refusing them. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(6);
 
-  /** How long the leader may need to find out whether a session is dead or alive. */
+  /** How long the leader may need to find out whether another host with this node's ID is alive. */
   private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ record AddressReport(ControlClient client) {
   /** The leader, at the given address, has other addresses, and would accept the new ones. */
   record Outdated(String leader) implements Response {}
 
-  /** Another host has this node's identity; not final while that host may be dead. */
+  /** Another host uses this node's ID; not final until the leader knows that it is alive. */
   record Refused(String message, boolean isFinal) implements Response {}
 
   /** No leader responded; {@code oldManagers} are the managers too old to support the check. */

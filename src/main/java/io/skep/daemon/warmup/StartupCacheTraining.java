@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class StartupCacheTraining {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCacheTraining.class);
 
-  /** A Compose project with common keys; the format argument is a release number. */
+  /** The body of a deploy request, with common Compose keys; %d is a release number. */
   private static final String PROJECT =
       """
       {"readAs": "compose", "allowPending": true, "compose": {
@@ -47,16 +47,13 @@ public final class StartupCacheTraining {
     this.directory = directory;
   }
 
-  /**
-   * Runs the training. The arguments are a directory for the nodes' data, and a timeout in seconds
-   * after which the run is ended and the cache is made with what was loaded so far.
-   */
+  /** Takes a data directory, and a timeout in seconds that ends the run but still makes a cache. */
   public static void main(String[] arguments) throws IOException {
     new StartupCacheTraining(prepare(arguments)).run();
     System.exit(0);
   }
 
-  /** Starts the timeout of a training run, and returns its directory. */
+  /** Starts the timeout, loads the CLI and engine classes, and returns the data directory. */
   private static Path prepare(String[] arguments) throws IOException {
     Duration timeout = Duration.ofSeconds(Long.parseLong(arguments[1]));
     CompletableFuture.delayedExecutor(timeout.toSeconds(), TimeUnit.SECONDS)

@@ -24,12 +24,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Lookups in the network state that managers send to nodes. Maps are keyed by ID. */
+/** Lookups in the network state that managers derive from the swarm's state (the view). */
 final class KnownNetworks {
   private final SwarmView view;
   private final NetworkUpdate networkState;
-  private final Map<String, Peer> nodes = new HashMap<>();
-  private final Map<String, OverlayNetwork> networks = new HashMap<>();
+  private final Map<String, Peer> nodes = new HashMap<>(); // by ID; a peer is a node
+  private final Map<String, OverlayNetwork> networks = new HashMap<>(); // by ID
 
   KnownNetworks(SwarmView view) {
     this.view = view;

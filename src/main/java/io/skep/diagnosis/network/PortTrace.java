@@ -21,7 +21,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Traces a connection from outside, through any node, to a service's published port. */
+/**
+ * Traces a connection from outside, through any node, to a service's published port. Each {@code
+ * pass} or {@code fail} adds a step for a node ("" for none), and returns true or false.
+ */
 final class PortTrace {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -69,6 +72,7 @@ final class PortTrace {
             .filter(each -> !each.down() && !each.equals(node))
             .map(Peer::name)
             .collect(Collectors.toCollection(TreeSet::new));
+    // Sends test packets between that node and the others in the meantime.
     TraceProbes probes = TraceProbes.start(networkCheck, node, others);
     if (checkAllNodes(port, scope, ready)) {
       probes.addTo(trace);
@@ -79,7 +83,7 @@ final class PortTrace {
     return networks.node(id).map(Peer::name).orElse(id);
   }
 
-  /** Checks that each node forwards the port to the nodes (by mesh number) with ready tasks. */
+  /** Checks that each node forwards the port to the nodes with ready tasks, by node number. */
   private boolean checkAllNodes(
       TraceEnd.OfPort port, PublishScope scope, List<TaskEndpoint> ready) {
     Set<Integer> expected =

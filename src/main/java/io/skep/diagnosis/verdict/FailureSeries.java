@@ -58,6 +58,7 @@ record FailureSeries(
       return Optional.empty();
     }
     Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
+    // Walks back through the failures; a run is the time between two, less the restart delay.
     List<Duration> runs = new ArrayList<>();
     Instant later = times.last();
     for (Instant earlier : times.headSet(later, false).descendingSet()) {
@@ -83,6 +84,7 @@ record FailureSeries(
                 .multipliedBy(2);
     Task oldest = slot.tasks().getFirst().task();
     ServiceSpec previous = service.previousSpec();
+    // Truncated if the history is full, or the series reaches back to a deleted task.
     boolean isTruncated =
         runs.size() + 1 >= RestartHistory.MAX_RESTARTS
             || (later.equals(times.first())

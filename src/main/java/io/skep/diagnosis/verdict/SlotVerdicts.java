@@ -25,12 +25,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Evaluates the health of each slot (replica) of one service, from its current and past tasks. */
+/**
+ * Evaluates the health of each slot (replica) of one service, from its current and past tasks. A
+ * task is "runnable" if it should run and has not ended, and "serving" if it also runs healthily.
+ */
 final class SlotVerdicts {
   /** A task that does not run this long after it was due counts as stuck. */
   static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
-  /** A periodic service restarts on a delay after completing. A longer run counts as running. */
+  /** A periodic service reruns a delay after each exit. A run this long counts as RUNNING. */
   private static final Duration PERIODIC_RUN_THRESHOLD = Duration.ofMinutes(1);
 
   /** What a slot is doing, the most serious first. */
@@ -76,7 +79,7 @@ final class SlotVerdicts {
 
   private final SwarmView view;
   private final Service service;
-  private final Deadlines deadlines;
+  private final Deadlines deadlines; // the clock; notes when the result may next change
 
   SlotVerdicts(SwarmView view, Service service, Deadlines deadlines) {
     this.view = view;
@@ -109,6 +112,7 @@ final class SlotVerdicts {
             || String.valueOf(task.status().err()).startsWith(TaskStatus.VOLUME_BUSY_PREFIX))) {
       return result(slot, Phase.STUCK, current, () -> "is " + task.status().err());
     }
+    // A single failure is not reported while the replacement only waits for a volume.
     return FailureSeries.of(view, service, slot)
         .filter(series -> !series.isOver(task, deadlines))
         .filter(series -> series.count() > 1 || VolumeWait.reasonOf(task).isEmpty())
@@ -193,7 +197,7 @@ final class SlotVerdicts {
 
   private String nodeConditionNote(Task task) {
     return node(task)
-        // False: ignore conditions that affect only networks.
+        // false: ignore node conditions that affect only networks.
         .flatMap(node -> BlockedNodes.preventingStart(node, false).findFirst())
         .map(it -> ": " + it.summary() + " on " + hostname(Objects.requireNonNull(task.nodeId())))
         .orElse("");

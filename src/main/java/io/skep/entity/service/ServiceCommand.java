@@ -7,14 +7,15 @@ import io.skep.model.spec.UpdateStatus;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to a service. The caller must have validated the specs. */
+/**
+ * Commands to a service. The caller must have validated the specs. A revision is a numbered version
+ * of the spec, and {@code expectedRevision} the one that the sender has seen. {@code status} is the
+ * update status to set. {@link Sealed} means encrypted.
+ */
 public sealed interface ServiceCommand {
   /**
-   * Creates the service. The caller has checked that it does not conflict with other objects.
-   *
-   * @param registryAuth the encrypted registry credentials for its image, null if none are needed
-   * @param idleStatus the update status if the service must not run, see {@link
-   *     Service#runsNoTasks}; else null
+   * Creates the service; the caller has checked for conflicts with other objects. {@code
+   * idleStatus} is the update status if it must run no tasks, as when stopped; else null.
    */
   record CreateService(
       ServiceSpec spec, @Nullable Sealed registryAuth, @Nullable UpdateStatus idleStatus)
@@ -33,7 +34,6 @@ public sealed interface ServiceCommand {
    * autoscaling or a schedule, has set.
    *
    * @param spec may omit the number of replicas if it enables autoscaling
-   * @param expectedRevision the {@link Service#revision} that the client has seen
    * @param registryAuth the new registry credentials; null removes the current ones
    * @param idleStatus as in {@link CreateService}
    */
@@ -44,7 +44,6 @@ public sealed interface ServiceCommand {
       Source source,
       @Nullable UpdateStatus idleStatus)
       implements ServiceCommand {
-    /** How the client produced the spec. */
     public enum Source {
       /** The client wrote the whole spec, as {@code docker stack deploy} does. */
       WHOLE_SPEC,
@@ -67,12 +66,11 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Replaces the spec on behalf of automation. The registry credentials stay.
+   * Replaces the spec on behalf of automation, such as the autoscaler. Registry credentials stay.
    *
-   * @param expectedRevision the {@link Service#revision} that the change was planned for
    * @param version the index of the event that last changed the service's desired state
    * @param reason the text that is recorded as the cause of the event
-   * @param due the time at which a run became due; null for other kinds
+   * @param due the time at which a scheduled job's run became due; null for other kinds
    */
   record ChangeAutomatically(
       Automatic.Kind kind,
@@ -96,10 +94,7 @@ public sealed interface ServiceCommand {
     }
   }
 
-  /**
-   * A user's rollback to an earlier revision, given with its spec and registry credentials. The
-   * current spec becomes the previous one.
-   */
+  /** A user's rollback to an earlier revision. The current spec becomes the previous one. */
   record RollBackToRevision(
       ServiceSpec spec,
       long revision,
@@ -110,7 +105,7 @@ public sealed interface ServiceCommand {
 
   /**
    * The automatic rollback after the update to {@code revision} failed; clears the previous spec.
-   * For a rebalance, see {@link AutomatedSpecs#rollbackTarget}.
+   * If that update only rebalanced tasks among nodes, just the rebalancing is reverted.
    */
   record RollBackFailedUpdate(long revision, UpdateStatus status, boolean keepsRegistryAuth)
       implements ServiceCommand {
@@ -120,7 +115,8 @@ public sealed interface ServiceCommand {
   }
 
   /**
-   * Lets a canary update proceed to all tasks, unless an update after {@code revision} replaced it.
+   * Lets an update that has so far replaced only a few tasks (the canaries) proceed to all tasks,
+   * unless an update after {@code revision} superseded it.
    *
    * @param message the new message of the update status
    * @param replacesNoTask whether the update replaces no task, so that no canary has to run
@@ -139,7 +135,7 @@ public sealed interface ServiceCommand {
   /** Removes the service; its tasks are removed after it. */
   record RemoveService() implements ServiceCommand {}
 
-  /** Executes another command, and gives the service these addresses. */
+  /** Executes another command, and gives the service these virtual IPs and published ports. */
   record WithAddresses(ServiceCommand command, ServiceAddresses addresses)
       implements ServiceCommand {}
 

@@ -31,7 +31,7 @@ final class OwnLogin {
 
   /** Either a value of {@code X-Registry-Auth} or an error message; the other field is empty. */
   record Lookup(String login, String error) {
-    /** Omits the login. */
+    /** Omits the credentials, to keep them out of logs. */
     @Override
     public String toString() {
       return login.isEmpty() ? error : "a login";

@@ -23,9 +23,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The event log in Cassandra, with a cache of the latest events. Reading older events throws {@link
- * JournalUnavailableException} if Cassandra does not respond. An "emptied" or "erased" event is one
- * whose payload was replaced by its SHA-256. Each leader term starts with a {@link TermOpened}.
+ * The event log in Cassandra, with a cache of the latest events. Each event is in the log table by
+ * index, and in the entity table by entity. Reading uncached events throws {@link
+ * JournalUnavailableException} if Cassandra is down. An "emptied" event has only the SHA-256 of its
+ * payload. Each leader term starts with an unencrypted {@link TermOpened} marker.
  */
 final class CassandraEventLog implements EventLog {
   /** Cassandra limits the size of a batch, by default to 50 KiB. */
@@ -117,7 +118,7 @@ final class CassandraEventLog implements EventLog {
   @Override
   public long lastSequenceNr(String persistenceId) {
     return persistenceId.equals(TermOpened.PERSISTENCE_ID)
-        ? commits.termHistory().newestTerm()
+        ? commits.termHistory().newestTerm() // markers are numbered by term
         : commits.rangeOf(persistenceId).last();
   }
 
@@ -159,6 +160,7 @@ final class CassandraEventLog implements EventLog {
   }
 
   private List<StoredEvent> readPage(Tables connected, long from, int limit) {
+    // Skips rows of deposed leaders. A gap before the page is full means lost events.
     long to = Math.min(commits.lastIndex(), from + Math.min(limit, LogTable.PAGE_SIZE) - 1);
     var termHistory = commits.termHistory();
     var found = new ArrayList<StoredEvent>();

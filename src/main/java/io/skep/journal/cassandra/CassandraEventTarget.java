@@ -16,7 +16,7 @@ import java.util.UUID;
  * interrupted and resumed. A {@link KeyCheck} shows which swarm's key the keyspace belongs to.
  */
 final class CassandraEventTarget implements EventTarget {
-  /** A placeholder election for a keyspace that no manager has taken over yet. */
+  /** Claiming a term records the Raft election that was won; a copy has none and records this. */
   private static final Election COPY_ELECTION = new Election("copy", 0);
 
   /** How many events a resumed copy repeats, because concurrent writes may have left gaps. */
@@ -67,11 +67,11 @@ final class CassandraEventTarget implements EventTarget {
     return Math.max(0, tables.log().highestIndex(from) - RESUME_OVERLAP);
   }
 
-  /** Adds events. "Emptied" ones, which have lost their payload, go only to the log table. */
+  /** Adds events. "Emptied" ones, whose payload retention has removed, go only to the log table. */
   @Override
   public void add(List<CopiedEvent> events) {
     for (var event : events) {
-      if (event.opensTerm()) {
+      if (event.opensTerm()) { // a new leader's first event, which belongs to no entity
         recordTermStart(event);
       }
     }

@@ -50,7 +50,7 @@ public final class RaftEventSource implements EventSource {
           applier.state().appliedIndex() + 1,
           (term, index, entry) -> {
             if (entry.length == 0) {
-              applier.skip(term, index);
+              applier.skip(term, index); // an entry of Ratis itself
             } else {
               applier.apply(term, index, LogEntry.decode(entry));
             }
@@ -90,7 +90,7 @@ public final class RaftEventSource implements EventSource {
 
   @Override
   public LogStart start() {
-    return store.state().archiveBoundary();
+    return store.state().archiveBoundary(); // the last archived event
   }
 
   @Override
@@ -111,7 +111,7 @@ public final class RaftEventSource implements EventSource {
         row.body().adapterManifest(),
         payload.serializerId(),
         payload.manifest(),
-        payload.encrypted()); // the encrypted bytes
+        payload.encrypted());
   }
 
   @Override

@@ -39,9 +39,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Executes one move of local volumes from one node to others. {@link MoveSteps} decides each step;
  * this class sends it to the nodes and records the outcome. A move proceeds in <i>parts</i>: groups
- * of volumes that move together. A part is copied in passes, like runs of rsync; then the target
- * <i>adopts</i> the copies (gives them the volumes' names), and the source <i>sets aside</i> the
- * originals (renames them to backups). Not thread-safe.
+ * of volumes that move together. A part is copied in passes, like runs of rsync: <i>live</i> ones
+ * while its tasks run, and a final one. Then the target <i>adopts</i> the copies (gives them the
+ * volumes' names), and the source <i>sets aside</i> the originals (renames them to backups), which
+ * {@code OldCopyKept} records. A <i>survey</i> is a node's report on volumes. Not thread-safe.
  */
 final class MoveWork {
   private static final Logger LOG = LoggerFactory.getLogger(MoveWork.class);
@@ -49,7 +50,7 @@ final class MoveWork {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(1);
 
-  private final Term term;
+  private final Term term; // the leader's context: its clock, and where to send commands
   private final NodeJob job;
   private final MoveId id;
 
@@ -59,7 +60,7 @@ final class MoveWork {
   private NodeClient nodes;
   private final List<Long> bytesPerPass = new ArrayList<>();
   private @Nullable Instant failingSince;
-  private String progressKey = "";
+  private String progressKey = ""; // under which the current part's progress is reported
 
   MoveWork(NodeJob job, MoveId id) {
     this.term = job.term();
@@ -90,7 +91,7 @@ final class MoveWork {
   private Optional<MoveStep> trySetAside(MoveSteps steps) {
     return steps
         .cleanupStep()
-        .filter(_ -> steps.move().phase() != MovePhase.TIDYING) // TIDYING has its own step for it
+        .filter(_ -> steps.move().phase() != MovePhase.TIDYING) // the last phase does it anyway
         .flatMap(
             step ->
                 Optional.ofNullable(
@@ -129,9 +130,7 @@ final class MoveWork {
         yield null;
       }
       case MoveStep.SendCommand(MoveCommand command) ->
-          awaitCommand(
-              term.commandsWithTimeout()
-                  .move(id, command, meta())); // timed(): commands with a timeout
+          awaitCommand(term.commandsWithTimeout().move(id, command, meta()));
       case MoveStep.Drain(NodeCommand.UpdateNode update) ->
           awaitCommand(
               term.commandsWithTimeout().node(steps.move().spec().from().id(), update, meta()));
@@ -163,7 +162,7 @@ final class MoveWork {
     };
   }
 
-  /** Returns the volumes for which the source node does not confirm that it has files. */
+  /** Returns the volumes whose copies must survive an abort, as the source may lack their data. */
   private List<String> unconfirmedVolumes(MoveSteps steps) {
     List<String> volumes = steps.move().currentPart().volumes();
     AgentAnswer.Surveyed source = survey(steps.move().spec().from().id(), volumes).answer();
@@ -179,7 +178,9 @@ final class MoveWork {
     return job.join(command) instanceof CommandResult.Done ? null : new MoveStep.Wait("");
   }
 
-  /** Gets the tasks' images onto the target node; returns the failure step if one is missing. */
+  /**
+   * Pulls or copies the tasks' images to the target; returns the failure step if one is missing.
+   */
   private Optional<MoveStep> ensureImages(MoveSteps steps) {
     MoveSpec.Host to = steps.move().currentPart().to();
     return steps.tasks().stream()
@@ -198,7 +199,7 @@ final class MoveWork {
   private @Nullable MoveStep copy(MoveSteps steps, boolean finalPass) {
     NodeId from = steps.move().spec().from().id();
     NodeId to = steps.move().currentPart().to().id();
-    Cargo cargo =
+    Cargo cargo = // what the transfer carries
         new VolumeCargo(
             steps.currentPartName(),
             lastEventIndex,
@@ -217,6 +218,7 @@ final class MoveWork {
                 });
     job.progress().end(to, cargo);
     if (!outcome.succeeded()) {
+      // Permanent if a node failed to read or write; a failed connection is retried.
       return onFailure(steps, outcome.error(), outcome.failedOn() != null);
     }
     clearFailure();
@@ -225,6 +227,7 @@ final class MoveWork {
     return finalPass && after != null && isCurrent(after) ? after.afterFinalCopy() : null;
   }
 
+  /** Whether work may go on: the move has no new event, and no command such as an abort is due. */
   private boolean isCurrent(@Nullable MoveSteps steps) {
     return steps != null
         && steps.versionedMove().index() == lastEventIndex

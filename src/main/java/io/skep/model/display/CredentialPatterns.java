@@ -116,7 +116,7 @@ final class CredentialPatterns {
     return REFERENCE.matcher(value).matches();
   }
 
-  /** Whether group 1 names a credential. A bare {@code key} does only in a query or option. */
+  /** Whether group 1 names a credential. The bare name {@code key} counts only in a URL query. */
   private boolean hasCredentialName(Matcher match) {
     String name = match.group(1);
     return CredentialNames.isCredential(name)
@@ -156,6 +156,7 @@ final class CredentialPatterns {
       int query = rest.indexOf('?', Math.max(0, rest.indexOf('@')));
       int at = rest.lastIndexOf('@', query < 0 ? rest.length() : query);
       int colon = rest.indexOf(':');
+      // No user info: there is no @, or it comes after the host.
       if (at < 0 || HOST_AND_PORT.matcher(rest).lookingAt()) {
         continue;
       }

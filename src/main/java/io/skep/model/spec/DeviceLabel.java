@@ -53,10 +53,7 @@ public record DeviceLabel(List<Mapping> mappings, List<String> cdiNames) {
     }
   }
 
-  /**
-   * Parses a comma-separated list of entries in the syntax of {@code docker run --device}. Throws
-   * {@link IllegalArgumentException} with the invalid entry and what was expected.
-   */
+  /** Parses comma-separated {@code --device} values; throws {@link IllegalArgumentException}. */
   public static DeviceLabel parse(String text) {
     if (text.isBlank()) {
       return NONE;

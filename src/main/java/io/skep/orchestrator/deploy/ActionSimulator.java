@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates one command of a stack deployment on a copy of the swarm's state (the view). It uses
- * the real admission rules, and the real deciders, which turn a command into events.
+ * the real admission rules, and the real deciders, which turn a command into events. The view's
+ * {@code shared()} part holds the objects other than nodes, services and tasks.
  */
 public final class ActionSimulator {
   private ActionSimulator() {}
@@ -79,7 +80,7 @@ public final class ActionSimulator {
                 .decide(stored == null ? null : stored.value(), to.command()),
             meta);
       }
-      case DeploymentAction.ToSecretOrConfig(var object, var command) -> { // A secret or a config.
+      case DeploymentAction.ToSecretOrConfig(var object, var command) -> {
         SealedPayload stored = SharedObjectSteps.findPayload(view, object).orElse(null);
         yield object.kind() == EntityKind.SECRET
             ? applyDecision(

@@ -20,12 +20,13 @@ import java.util.function.Predicate;
 /**
  * Finds reasons why local volumes cannot move to another node. The checks run when the move is
  * planned, and again before its tasks stop. A {@link VolumeSurvey} is a node's report on its
- * volumes, a {@link Part} a set of volumes that move together, and a slot a service's replica.
+ * volumes, whose users are containers. A {@link VolumeRecord} is the swarm's record of a volume,
+ * whose users are slots (service replicas). A {@link Part} is a set of volumes that move together.
  */
 final class MoveObstacles {
   private MoveObstacles() {}
 
-  /** Returns why the volumes cannot leave their node. Tasks that move along are no obstacle. */
+  /** Returns why the volumes cannot leave; ignores stopping, moving and {@code skep run} tasks. */
   static Optional<String> ofSource(
       SwarmView view,
       NodeId node,
@@ -74,7 +75,7 @@ final class MoveObstacles {
                             : Optional.of("exists there with other data")));
   }
 
-  /** Returns a message if a slot already has its own volume with one of these names on the node. */
+  /** Returns a message if a slot, even of a removed service, owns such a volume on the node. */
   static Optional<String> nameConflict(SwarmView view, NodeId node, Collection<String> volumes) {
     LocalData data = new LocalData(view);
     return volumes.stream()

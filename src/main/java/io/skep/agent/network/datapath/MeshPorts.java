@@ -22,10 +22,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * The published ports of the routing mesh, in groups that share nftables rules. A range may have
  * thousands of ports and seldom changes, so the result is cached while its services are the same.
- *
- * @param services the services with ports, by ID
- * @param groups by service ID
- * @param targets the nftables map elements from published to target port, by protocol
+ * {@code services} (those with ports) and {@code groups} are keyed by service ID. {@code targets}
+ * has the nftables map elements from published to target port, by protocol.
  */
 record MeshPorts(
     Map<String, ServiceEndpoint> services,
@@ -38,8 +36,9 @@ record MeshPorts(
       new AtomicReference<>(new MeshPorts(Map.of(), new TreeMap<>(), Set.of(), Map.of()));
 
   /**
-   * Ports of one service with the same protocol and addresses, in ascending order, and the target
-   * port of each. Either all or none of them equal their target port.
+   * Ports of one service with the same protocol and scope (the node addresses that they are
+   * published on), in ascending order, and the target port of each. Either all or none of them
+   * equal their target port. {@code oneTarget} is whether they all share a single target port.
    */
   record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean sameTarget) {
     PublishedPort first() {
@@ -79,7 +78,7 @@ record MeshPorts(
     Map<String, Map<String, String>> maps = new HashMap<>();
     for (PortGroup group : grouped.values().stream().flatMap(List::stream).toList()) {
       ports.addAll(group.ports());
-      if (group.first().overlapsHostResolver()) {
+      if (group.first().overlapsHostResolver()) { // port 53: of loopback, gets only 127.0.0.1
         ports.add(group.first().atLocalhost());
       }
       for (int i = 0; group.needsTargetMap() && i < group.ports().size(); i++) {
@@ -91,7 +90,7 @@ record MeshPorts(
   }
 
   private static List<PortGroup> groups(ServiceEndpoint service) {
-    PublishLabels labels = PublishLabels.of(service.publishing());
+    PublishLabels labels = PublishLabels.of(service.publishing()); // io.skep.publish.*
     Map<GroupKey, List<PortConfig>> byKey = new LinkedHashMap<>();
     service.ports().stream()
         .filter(port -> isPort(port.publishedPort()) && isPort(port.targetPort()))

@@ -67,7 +67,7 @@ final class NameServerPorts implements Closeable {
     NameServerPorts ports =
         new NameServerPorts(new DatagramSocket(null), new ServerSocket(), threads, handler);
     try {
-      // The daemon and the process that serves DNS in its absence share the ports at a handover.
+      // When the daemon starts or stops, a stand-in DNS process briefly shares the ports with it.
       ports.udp.setOption(StandardSocketOptions.SO_REUSEPORT, true);
       ports.udp.bind(socketAddress);
       ports.tcp.setOption(StandardSocketOptions.SO_REUSEPORT, true);

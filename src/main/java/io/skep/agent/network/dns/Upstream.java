@@ -46,7 +46,7 @@ final class Upstream {
           .map(line -> line.strip().split("\\s+"))
           .filter(words -> words.length > 1 && words[0].equals("nameserver"))
           .map(words -> words[1])
-          .filter(server -> !server.equals(OverlayNames.NAME_SERVER))
+          .filter(server -> !server.equals(OverlayNames.NAME_SERVER)) // this node's own
           .toList();
     } catch (IOException e) {
       LOG.debug("no name servers of the host", e);

@@ -13,13 +13,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A private network namespace for the packets that test the network. They meet none of the host's
- * firewall rules in it, and reach only the sockets opened here. It ends with this process.
+ * A private network namespace, which ends with this process, for packets that test the network. In
+ * it they bypass the host's firewall rules, and reach only the sockets opened here.
  */
 final class ProbeNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x40000000;
 
-  // Namespaces are per thread, and a socket belongs to that of the thread that opens it.
+  // Namespaces are per thread, and a socket stays in the namespace of the thread that opened it.
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("network-probes").factory());

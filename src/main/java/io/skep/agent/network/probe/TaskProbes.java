@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Probes the paths that real traffic takes: between containers in an overlay network, and from a
  * client through the routing mesh to a task. Each target ({@link TaskEnd}) is an echo socket in the
- * network namespace of a running container, whose programs notice nothing.
+ * network namespace of a running container, whose programs notice nothing. A {@link Peer} is a
+ * node.
  */
 final class TaskProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProbes.class);
@@ -79,6 +80,7 @@ final class TaskProbes implements AutoCloseable {
     List<NetworkedContainer> all = new ArrayList<>(unprivileged);
     all.addAll(byNetAdmin.getOrDefault(true, List.of()));
     all.forEach(this::listenBehindMesh);
+    // The first container in each network becomes its client; unprivileged others are targets.
     all.forEach(container -> listenInNetworks(container, id -> !clients.containsKey(id)));
     unprivileged.forEach(
         container -> listenInNetworks(container, id -> !container.equals(clients.get(id))));
@@ -117,7 +119,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /** Listens behind only the first published port of each protocol, in one task per service. */
+  /** Opens an echo socket for a service's first published port of each protocol, in one task. */
   private void listenBehindMesh(NetworkedContainer container) {
     TaskEndpoint task = state.tasks().get(container.task());
     ServiceEndpoint service = task == null ? null : state.services().get(task.service());
@@ -152,7 +154,7 @@ final class TaskProbes implements AutoCloseable {
     }
   }
 
-  /** Returns the port; empty at the limit, or if the container has ended or takes no socket. */
+  /** Returns the port; empty at the limit, or if no socket can be opened in the container. */
   private OptionalInt listen(NetworkedContainer container, String protocol, String address) {
     if (endpoints.size() >= TaskEnd.MAX_PER_NODE) {
       return OptionalInt.empty();
@@ -183,7 +185,7 @@ final class TaskProbes implements AutoCloseable {
     OverlayNetwork network = state.networks().get(endpoint.network());
     Peer node = state.nodes().get(endpoint.node());
     MeshProbeClient mesh = meshClient;
-    boolean encrypted = Tunnel.carriesMesh(state.networks().values());
+    boolean encrypted = Tunnel.carriesMesh(state.networks().values()); // the mesh uses WireGuard
     if (endpoint.behindMesh()
         && mesh != null
         && node != null

@@ -49,11 +49,11 @@ public final class ServiceSpecs {
 
   /**
    * Returns the first error in a normalized spec that replaces {@code before} (null if new). An
-   * unchanged schedule is not checked again, as an earlier release may have accepted it.
+   * unchanged cron schedule is not checked again, as an earlier release may have accepted it.
    */
   public static Optional<SpecFault> validate(@Nullable ServiceSpec before, ServiceSpec spec) {
     boolean sameSchedule = before != null && Schedule.hasSameLabels(before, spec);
-    return StrictFields.validate(before, spec)
+    return StrictFields.validate(before, spec) // DNS and seccomp, which clients parse strictly
         .or(() -> SkepLabels.validate(before, spec))
         .or(() -> ServiceChecks.check(spec))
         .or(() -> sameSchedule ? Optional.empty() : Schedule.validate(spec));
@@ -83,9 +83,7 @@ public final class ServiceSpecs {
 
   /**
    * Returns the form in which Swarm stores a spec: mode, runtime, isolation and enum values are
-   * filled in, all else stays as sent.
-   *
-   * @param name the name to use if the spec has none
+   * filled in, and so is {@code name} if the spec has none. All else stays as sent.
    */
   public static ServiceSpec normalize(ServiceSpec sent, String name) {
     return new ServiceSpec(

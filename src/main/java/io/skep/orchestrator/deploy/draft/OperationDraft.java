@@ -42,12 +42,12 @@ public final class OperationDraft {
   private final Predicate<ServiceId> isJobRunning;
   private final Operation operation;
   private final Map<String, ServiceId> members;
-  private final Set<String> named;
-  private final StackOrder order;
+  private final Set<String> named; // by the user
+  private final StackOrder order; // the depends_on of the stack's last deployment
   private final Set<String> selected = new TreeSet<>();
   private final Map<String, ServiceStep> steps = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
-  private final List<String> problems = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>(); // these block the deployment
 
   private OperationDraft(
       SwarmView view,
@@ -207,7 +207,7 @@ public final class OperationDraft {
       return !Schedule.isSetOn(service.spec()) && hasEnded(id);
     }
     return service.runsNoTasks()
-        ? service.hasUpdateMessage(UpdateStatus.DONE_BEFORE_ROLLBACK) // set by a rollback
+        ? service.hasUpdateMessage(UpdateStatus.DONE_BEFORE_ROLLBACK) // it had completed before
         : hasEnded(id)
             && lastTasks(id).stream().allMatch(task -> task.state() == TaskState.COMPLETE);
   }
@@ -219,6 +219,7 @@ public final class OperationDraft {
       return !isJobRunning.test(id);
     }
     List<Task> tasks = lastTasks(id);
+    // A "wanted" task is one that should run.
     return service.runsNoTasks() || (!tasks.isEmpty() && tasks.stream().noneMatch(Task::isWanted));
   }
 
@@ -241,6 +242,7 @@ public final class OperationDraft {
         service.name(),
         Action.UPDATE,
         StackDraft.currentVersion(view, id),
+        // Leaves the current replica count to the autoscaler, if the service has one.
         new Version(AutomatedSpecs.withDeclaredReplicas(service, spec), service.registryAuth(), 0),
         awaited,
         null);
