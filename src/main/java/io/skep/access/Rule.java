@@ -14,9 +14,8 @@ import java.util.stream.Stream;
 /**
  * An access rule: a set of actions, written as {@code VERBS:KINDS[:LABELS]}, such as {@code
  * read,update:service:team=a}. {@code *} stands for all verbs or kinds. An object must have all the
- * labels. The name of a volume or an image may end with the wildcard {@code *}.
- *
- * @param text the rule as its author wrote it, which is also how it is stored and shown
+ * labels. The name of a volume or an image counts as a label, and may end with a wildcard asterisk.
+ * {@code text} is the rule as its author wrote it, which is also how it is stored and shown.
  */
 public record Rule(
     @JsonValue String text, Set<Verb> verbs, Set<Kind> kinds, Map<String, String> labels) {
@@ -72,7 +71,7 @@ public record Rule(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether this rule applies to all objects that the action may concern. */
+  /** Whether this rule applies to all objects of the action; null labels mean any object. */
   public boolean covers(Action action) {
     return overlaps(action) && (action.labels() != null || labels.isEmpty());
   }

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * A plan to move tasks of a replicated service to nodes that have fewer. It runs as an ordinary
- * update that changes only a label, which marks the tasks of some slots as outdated. So it uses the
- * service's parallelism, delay and order, and survives a change of leader.
+ * update that changes only a label, which marks the tasks of some slots (replicas) as outdated. So
+ * it uses the service's parallelism, delay and order, and survives a change of leader.
  *
  * @param command updates the service to {@code spec}, unless it has changed in the meantime
  * @param viewAfter the swarm state after the update, as a simulation ({@link Forecast}) predicts it
@@ -63,13 +63,13 @@ public record Rebalancing(
   }
 
   /**
-   * Returns why a service must not be rebalanced; empty if it may be. Its {@link DataPolicy} says
-   * whether a task may leave its data behind; if that does not decide, the user must name it.
+   * Returns why a service must not be rebalanced; empty if it may be. Its {@link DataPolicy} may
+   * forbid or freely allow leaving data behind; otherwise the user must name the service.
    */
   public static Optional<String> skipReason(SwarmView view, ServiceId id, boolean namedByUser) {
     Service service = view.service(id).orElseThrow().value();
     ServiceSpec spec = service.spec();
-    if (!service.hasNoOpenUpdate()) {
+    if (!service.hasNoOpenUpdate()) { // an update or rollback is running or paused
       return Optional.of("its update is not complete");
     }
     // A rebalance request covers all services, so nobody has approved it for this one.

@@ -33,13 +33,13 @@ final class BackupContent {
   private final JsonParser in;
   private final Header header;
 
-  /** Reads and validates the header. The path is only used in error messages. */
+  /** Reads and validates the header, whose {@code events} is the index of the last event. */
   BackupContent(Path file, JsonParser in) throws IOException {
     this.file = file;
     this.in = in;
     this.header = readNext(file, in, Header.class, "the header");
     StoredFormat.requireReadable(file, header.format());
-    NodeKeys.Shared keys = header.keys(); // The encryption keys that all managers share.
+    NodeKeys.Shared keys = header.keys(); // The keys for secrets (vault, payloads) and events.
     if (keys == null || !isKey(keys.vault()) || !isKey(keys.journal()) || keys.payloads() == null) {
       throw damaged(file, "the header lacks the keys of the swarm");
     }
@@ -81,7 +81,7 @@ final class BackupContent {
   private CopiedEvent readEvent(long index) throws IOException {
     String name = "event " + index + " of " + header.events();
     CopiedEvent event = readNext(file, in, CopiedEvent.class, name);
-    // Indexes may skip archived events, up to the start that the header names.
+    // Indexes may skip the archived events, of which the header's "start" is the last.
     if (event.index() < index
         || event.index() > Math.max(index, header.startOrNone().index() + 1)) {
       throw damaged(file, name + " has the index " + event.index());

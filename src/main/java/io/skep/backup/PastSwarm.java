@@ -30,13 +30,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The state of a swarm as of a past event, rebuilt by replaying its log.
+ * The state of a swarm as of a past event, rebuilt by replaying its log. Old events may have moved
+ * to an archive, which leaves a snapshot of the state in the log, or been "emptied" by retention,
+ * which leaves only a digest. {@code sealed()} is an event's stored, usually encrypted payload.
  *
- * @param lastEvent the last event that was replayed
  * @param sequenceNumbers the last sequence number of each entity that still exists
- * @param snapshotEvents the events that hold the snapshot of the state at the end of the archive,
- *     if they were logged after the last replayed event and so must be written again; otherwise
- *     empty
+ * @param snapshotEvents the events with that snapshot, if they follow {@code lastEvent} and so must
+ *     be written again; otherwise empty
  */
 record PastSwarm(
     CopiedEvent lastEvent,
@@ -132,9 +132,8 @@ record PastSwarm(
   }
 
   /**
-   * Returns the events in which history retention saved the state that erased events had built.
-   * Throws {@link StartupException} if there are none up to the index, as the state is then
-   * unknown.
+   * Returns the events in which retention saved the state that the emptied events had built. Throws
+   * {@link StartupException} if there are none up to the index, as the state is then unknown.
    */
   private static List<StoredEvent> retentionEvents(
       String entity, long index, EventSource events, PayloadCipher cipher) {
@@ -178,7 +177,7 @@ record PastSwarm(
   }
 
   private static Object payload(CopiedEvent event, PayloadCipher cipher) {
-    if (event.opensTerm()) {
+    if (event.opensTerm()) { // the marker of a new Raft term is not encrypted
       return TermOpened.read(event.sealed());
     }
     try {
@@ -188,7 +187,7 @@ record PastSwarm(
     }
   }
 
-  /** Adds the offset by which the swarm has corrected clock jumps to a new event's metadata. */
+  /** Adds the sum of the leaders' clock jumps so far to a new event's metadata; null means 0. */
   Meta withClockOffset(Meta meta) {
     long offset = view().clockOffset();
     return meta.withTime(meta.time(), offset == 0 ? null : offset);

@@ -52,11 +52,11 @@ public final class SwarmClock implements InstantSource {
   private @Nullable Long base;
   private @Nullable Long savedBase;
   private boolean isLeader;
-  private long offset;
+  private long offset; // wall-clock time minus steady time
   private @Nullable Step lastStep;
   private @Nullable SwarmView shiftedView;
 
-  private record Arrival(long at, long base) {
+  private record Arrival(long at, long base) { // monotonic time, and the base it implies
     /** Whether the two events arrived about as far apart as they occurred, unlike in a catch-up. */
     boolean isLiveAfter(Arrival earlier) {
       long gap = at - earlier.at;
@@ -64,7 +64,7 @@ public final class SwarmClock implements InstantSource {
     }
   }
 
-  private record Step(long at, long offsetBefore) {}
+  private record Step(long at, long offsetBefore) {} // a clock step, at a monotonic time
 
   /**
    * Creates the clock of a manager that has just started. {@code knownBase} is what {@code
@@ -86,13 +86,12 @@ public final class SwarmClock implements InstantSource {
     this(wall, monotonicNanos, OptionalLong.empty(), _ -> {});
   }
 
-  /** Returns the wall-clock time. */
   @Override
   public Instant instant() {
     return wall.instant();
   }
 
-  /** Learns the steady time from new events. {@code lastIndex} ends this manager's log. */
+  /** Learns the steady time from new events. {@code lastIndex} is the end of this manager's log. */
   public synchronized void observe(List<LoggedEvent> events, long lastIndex) {
     Meta last =
         events.reversed().stream()
@@ -126,6 +125,7 @@ public final class SwarmClock implements InstantSource {
     offset = view.clockOffset();
     long now = monotonic();
     long ownBase = wall.millis() - offset - now;
+    // The steady time must not fall behind the log.
     long minBase = ClockShift.latestTimestamp(view).toEpochMilli() - offset - now;
     long learnedBase = Math.max(minBase, Objects.requireNonNullElse(base, ownBase));
     setBase(Math.abs(learnedBase - ownBase) > MIN_STEP_MILLIS ? learnedBase : ownBase);
@@ -144,7 +144,7 @@ public final class SwarmClock implements InstantSource {
     }
   }
 
-  /** Returns the current time on a clock with this offset, such as that of a view. */
+  /** Returns the current time as a clock with this offset shows it, such as that of a view. */
   public synchronized Instant instant(long targetOffset) {
     Instant now = read();
     return now.plusMillis(targetOffset - offset);
@@ -178,6 +178,7 @@ public final class SwarmClock implements InstantSource {
     if (last == null || monotonic() - last.at() > LATE_COMMAND_WINDOW_MILLIS) {
       return offset;
     }
+    // Pick the offset, from before or after the step, under which the time is closer to now.
     long age = Duration.between(time, now).toMillis();
     return Math.abs(age + last.offsetBefore() - offset) < Math.abs(age)
         ? last.offsetBefore()

@@ -33,10 +33,10 @@ final class Mounts {
   List<Mount> read(Value service) {
     List<Mount> mounts = new ArrayList<>();
     service.get("volumes").items().forEach(volume -> add(mounts, mount(volume), volume));
-    // For secrets and configs.
+    // Some secrets and configs become mounts too.
     SecretsAndConfigs.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
     warnOfAnonymous(service);
-    if (project.honoursElseWarns(service.get("tmpfs"))) {
+    if (project.honoursElseWarns(service.get("tmpfs"))) { // "docker stack deploy" ignores it
       service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));
     }
     Value size = service.get("shm_size");
@@ -145,10 +145,10 @@ final class Mounts {
     labels.putAll(project.labels(declared));
     if (project.usesV05Rules()
         && !project.fullName(declared).equals(project.withStackPrefix(declared.key()))) {
-      // Nodes normally derive this label from the name, but a custom name does not have the key.
+      // Nodes normally derive this label from the name, but a custom name lacks the file's key.
       labels.put(ComposeLabels.VOLUME, declared.key());
     }
-    LogDriver driver =
+    LogDriver driver = // the type also serves for volume drivers
         new LogDriver(
             declared.get("driver").textOrNull(),
             Omitted.nullIfEmpty(declared.get("driver_opts").mapping()));

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 final class FormerLoggers {
   private static final String ROOT_PACKAGE = "io.skep.";
 
-  /** The old and the current name of a package or class. */
   record Rename(String former, String current) {}
 
   private FormerLoggers() {}
@@ -37,7 +36,7 @@ final class FormerLoggers {
         });
   }
 
-  /** Reads {@code former-loggers.txt}; the comment at the top of that file gives the format. */
+  /** Reads {@code former-loggers.txt}, with lines like {@code old.pkg > new.pkg: * Cls Old=New}. */
   static List<Rename> renames() {
     try (InputStream in = FormerLoggers.class.getResourceAsStream("former-loggers.txt")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
@@ -59,7 +58,7 @@ final class FormerLoggers {
         ROOT_PACKAGE + fields.get(1) + (isPackage ? "" : "." + names.getLast()));
   }
 
-  /** Applies one rename. The level on the nearest ancestor wins; on a tie, the current name's. */
+  /** Applies one rename. The nearer ancestor's level wins; on a tie, that of the current name. */
   private static void apply(Rename rename, LoggerContext context) {
     List<Logger> former = ancestors(rename.former(), rename.current(), context);
     List<Logger> current = ancestors(rename.current(), rename.former(), context);

@@ -11,7 +11,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of this node's gossip actor system, which may be restarted. */
+/** One run of this node's Pekko Cluster (gossip) actor system, which may be restarted. */
 final class GossipInstance {
   private static final Logger LOG = LoggerFactory.getLogger(GossipInstance.class);
 

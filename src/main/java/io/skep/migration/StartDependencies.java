@@ -48,10 +48,8 @@ final class StartDependencies {
   }
 
   /**
-   * The facts about a service from which its dependencies are inferred.
-   *
-   * @param names its DNS names by network, in lower case
-   * @param hostWords the possible host names in its command, environment and configs
+   * The facts about a service from which its dependencies are inferred: its lower-case DNS {@code
+   * names} by network, and the possible host names in its command, environment and configs.
    */
   private record ServiceFacts(
       String name,
@@ -117,7 +115,7 @@ final class StartDependencies {
   /**
    * Whether a client waits for a server on its network. A database's address may be hidden in a
    * secret or an image, so all its neighbours but other databases wait. The rule for other servers
-   * is stricter, because they may need the client to become healthy.
+   * is stricter, because such a server may itself need the client in order to become healthy.
    */
   private static boolean needs(ServiceFacts client, ServiceFacts server, boolean mentionsNone) {
     if (server.kind == Kind.DATABASE) {

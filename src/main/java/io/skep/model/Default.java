@@ -7,10 +7,10 @@ import java.util.stream.Stream;
  * The default behaviours that a release has changed in a way that could break a working script.
  *
  * <p>An upgraded swarm keeps its previous defaults until {@code skep upgrade defaults} adopts
- * others. Code checks them with {@code SwarmView.has}. A release, and so its set of defaults, is
- * identified by its storage format number. The texts complete each other to a sentence: the
- * affected case, then the old or the new behaviour. {@code docs/reference/upgrades.md} has a table
- * of them, generated from this enum.
+ * others. Code checks them with {@code SwarmView.hasAdopted}. A release, and so its set of
+ * defaults, is identified by its storage format number. Each constant has that number, the affected
+ * case, the old behaviour and the new one. {@code docs/reference/upgrades.md} has a table generated
+ * from them. A "plain" container is one that is not a task.
  */
 public enum Default {
   COMPOSE_SEMANTICS(
@@ -115,7 +115,6 @@ public enum Default {
     return defaultsFormat >= format;
   }
 
-  /** Returns the release that introduced the new behaviour. */
   public Release since() {
     return Release.oldestWithFormat(format);
   }
@@ -124,7 +123,6 @@ public enum Default {
     return subject;
   }
 
-  /** Describes the behaviour under the defaults of the release with this format number. */
   public String behaviourIn(int defaultsFormat) {
     return isIn(defaultsFormat) ? newBehaviour : oldBehaviour;
   }

@@ -25,16 +25,17 @@ import java.util.Set;
 /**
  * Plans the canaries of a replicated service: the few new tasks that try out an update.
  *
- * <p>A canary shares its slot with an old task. Until the promotion, the rest of the planner sees
- * neither the canaries nor their spec, so it restarts, moves and scales the old tasks as if there
- * were no update. Afterwards, such a slot looks like one in the middle of a start-first update. A
- * {@code cause} is the log index of the event that led to a command.
+ * <p>A canary shares its slot (replica) with an old task. Until the promotion, the rest of the
+ * planner sees neither the canaries nor their spec, so it restarts, moves and scales the old tasks
+ * as if there were no update. Afterwards, such a slot looks like one in the middle of a start-first
+ * update. A {@code cause} is the log index of the event that led to a command, by default the
+ * service's last spec change ({@code desiredStateIndex}). A task is "wanted" if it should run.
  */
 final class CanaryPlan {
   private final ServiceContext service;
   private final SpecDrift specDrift;
 
-  /** All canaries since the stable revision, including ended and superseded ones. */
+  /** All canaries since the last revision without any, including ended and superseded ones. */
   private final List<SlotTask> canaries = new ArrayList<>();
 
   CanaryPlan(ServiceContext service) {
@@ -69,7 +70,7 @@ final class CanaryPlan {
 
   /**
    * Whether the task is a rolled-back canary, which would be restarted if it stayed in the slot.
-   * Only a canary starts immediately beside an earlier task.
+   * Only a canary starts without a delay ({@code notBefore}) beside an earlier task.
    */
   private boolean isRolledBack(SlotTask task, List<SlotTask> earlier) {
     return !awaitsPromotion()
@@ -125,7 +126,7 @@ final class CanaryPlan {
         Optional<Long> lossEvent = lossEventIndex(canary);
         boolean stays =
             lossEvent.isEmpty()
-                && canary.task().revision() >= progress.phase().since() // not superseded
+                && canary.task().revision() >= progress.phase().since() // of the latest spec
                 && canarySlots.size() < progress.desiredCount()
                 && canarySlots.add(slot);
         if (!stays) {

@@ -22,11 +22,12 @@ import java.util.stream.Stream;
  * Moves the tasks of a replicated service off draining nodes, using the order, parallelism and
  * delay of its update settings. One plan covers all draining nodes, so they share the parallelism.
  * A task whose local volumes move to another node (a "data move") is replaced in the same way, but
- * immediately.
+ * immediately; {@code dataMoveStopIndex} is the event that orders it to stop.
  *
  * <p>Stateless: a {@link Handover}, the pair of an old task and its replacement, is a task move in
  * progress. When a node's drain deadline passes, or it goes down, {@link RestartSupervisor}
- * replaces its remaining tasks. A "cause" is the log index of the event that led to a command.
+ * replaces its remaining tasks. A "cause" is the log index of the event that led to a command. A
+ * slot is one replica. A task is wanted if it should run, and runnable if it also has not ended.
  */
 final class ReplicatedDrain {
   /** The minimum delay before a failed replacement is retried, because retries are unlimited. */
@@ -61,7 +62,7 @@ final class ReplicatedDrain {
         slots.stream()
             .filter(slot -> isDrainReplacement(slot.newest()) && !slot.isRunning())
             .count();
-    return new UpdateLoad(down, 0, 0, 0);
+    return new UpdateLoad(down, 0, 0, 0); // only "busy"
   }
 
   /** Whether the task replaces one from a drained node, and can be expected to run. */
@@ -74,7 +75,6 @@ final class ReplicatedDrain {
         && !drift.isOutdated(task);
   }
 
-  /** Whether a drain currently affects the service. */
   boolean isInProgress() {
     return !handovers.isEmpty() || leavingTasks().findAny().isPresent() || updateLoad().busy() > 0;
   }
@@ -150,7 +150,7 @@ final class ReplicatedDrain {
     if (Moves.dataDestination(service.view(), task.task()).isPresent()) {
       return Optional.of(DrainWaitReason.DATA_COPY);
     }
-    if (throttle.staysForMaintenance(task)) {
+    if (throttle.staysForMaintenance(task)) { // it cannot move, and runs until the deadline
       return Optional.of(DrainWaitReason.MAINTENANCE);
     }
     if (!restarts.mayRestart(slot, task)) {
@@ -186,6 +186,7 @@ final class ReplicatedDrain {
     service.deferDrain(task, DrainWaitReason.REPLACEMENT);
   }
 
+  /** Takes a handover one step further: cancels it, retries it, or stops the old task. */
   private void advance(Handover handover) {
     SlotTask old = handover.old();
     SlotTask replacement = handover.replacement();
@@ -254,10 +255,12 @@ final class ReplicatedDrain {
             && handovers.stream().allMatch(each -> each.replacement().isUnplaceable()));
   }
 
+  /** Keeps the last serving task running, unless no other replica could take over. */
   private Optional<DrainWaitReason> reasonNotToStop(SlotTask old) {
     if (unavailableSlots.size() >= throttle.parallelism()) {
       return Optional.of(DrainWaitReason.OTHERS_UNHEALTHY);
     }
+    // Replicas that wait for their data on the same node do not count.
     boolean isOnlyReplica =
         slots.size() >= service.service().spec().replicas().orElse(1L)
             && tasks()

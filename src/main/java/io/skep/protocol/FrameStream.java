@@ -63,6 +63,7 @@ public final class FrameStream {
         .mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
+  /** Starts the actor with a queue for its frames; {@code wrap} makes events its messages. */
   private static <M> Flow<Message, Message, NotUsed> connect(
       Function<Sender, CompletionStage<ActorRef<M>>> actor,
       Function<Event, M> wrap,

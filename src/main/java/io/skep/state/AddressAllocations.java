@@ -28,6 +28,7 @@ import org.pcollections.PMap;
  * <p>The leader chooses them with the {@code allocate} methods and stores its choices in the
  * events. Events of early releases lack them, so each manager derives those addresses as it replays
  * the log. The rules for that must never change, because addresses in use would be allocated again.
+ * A "predefined" network is the host or bridge network of each engine.
  *
  * @param lastCut the last address of the subnet most recently allocated from the swarm's pools
  * @param lastPorts the most recently assigned port, by protocol
@@ -50,12 +51,11 @@ public record AddressAllocations(
           FIRST_VXLAN - 1,
           PortAllocations.NONE_ASSIGNED);
 
-  /** Returns the addresses of a network; empty if it has no subnets, or if they were in use. */
+  /** Returns a network's addresses; empty if it got no subnets, as when they overlapped others. */
   public Optional<NetworkAddresses> of(NetworkId id) {
     return Optional.ofNullable(networks.get(id));
   }
 
-  /** Returns the addresses of a service; empty if it publishes no ports and is in no network. */
   public Optional<ServiceAddresses> of(ServiceId id) {
     return Optional.ofNullable(services.get(id));
   }
@@ -73,7 +73,7 @@ public record AddressAllocations(
         new ArrayList<>(requestedPools(spec).stream().map(IpamPool::withGateway).toList());
     if (pools.stream().noneMatch(IpamPool::hasIpv4Subnet)) {
       Optional<Ipv4Block> free =
-          RoutedSubnets.avoidanceLevels(routes, pools(cluster)).stream()
+          RoutedSubnets.avoidanceLevels(routes, pools(cluster)).stream() // strictest first
               .flatMap(avoided -> nextFreeBlock(cluster, avoided).stream())
               .findFirst();
       if (free.isEmpty()) {
@@ -99,6 +99,7 @@ public record AddressAllocations(
             && !networks.isEmpty()
             && networks.values().stream()
                 .flatMap(network -> network.subnets().stream())
+                // cursor: last allocated
                 .allMatch(subnet -> subnet.cursor() < subnet.range().base()));
   }
 
@@ -110,7 +111,6 @@ public record AddressAllocations(
     return spec.pools() == null ? List.of() : spec.pools();
   }
 
-  /** Records what was allocated to a new network. */
   AddressAllocations with(NetworkId id, NetworkSpec spec, NetworkAllocation allocated) {
     List<Subnet> subnets =
         allocated.pools().stream().map(Subnet::of).flatMap(Optional::stream).toList();
@@ -206,7 +206,6 @@ public record AddressAllocations(
     return PortAllocations.allocate(this, id, spec).hadFreePorts();
   }
 
-  /** Whether the subnets of a new network overlap with no others. */
   public boolean hasFreeSubnets(NetworkId id, NetworkSpec spec) {
     List<Ipv4Block> blocks =
         requestedPools(spec).stream()

@@ -94,7 +94,7 @@ public record ComposeStacks(SwarmView view) {
         .orElse(task.slotName());
   }
 
-  /** Returns Compose's name for a task's container; empty for a one-off task or outside a stack. */
+  /** Returns Compose's name for a task's container; empty for "skep run" or outside a stack. */
   public Optional<String> containerName(Task task) {
     return OneOffNames.isOneOff(task.serviceId())
         ? Optional.empty()
@@ -126,11 +126,9 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /**
-   * Returns the name of the existing service that has replaced a Compose container.
-   *
-   * <p>The view keeps only the latest stack deployments, and they list only the containers that
-   * they had to stop. So a container also counts as replaced if it is older than the service that
-   * was deployed from its Compose file.
+   * Returns the name of the existing service that has replaced a Compose container. The view keeps
+   * only the latest stack deployments, and they list only the containers that they had to stop. So
+   * a container also counts as replaced if it is older than the service deployed from its file.
    */
   public Optional<String> replacingService(HostContainer old) {
     if (!old.isFromComposeUp()) {

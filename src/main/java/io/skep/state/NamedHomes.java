@@ -18,13 +18,14 @@ import java.util.stream.Stream;
 
 /**
  * Applies the service label of {@link DataHosts}, which names the hosts that have a service's
- * existing data. Each named host becomes the slot's <i>home</i> (the node that its tasks are tied
- * to), unless the slot has already run with its data.
+ * existing data. Each named host becomes the <i>home</i> of a slot (a replica): the node that its
+ * tasks are tied to, unless the slot has already run with its data. A "source" is a volume or host
+ * path; {@code PLACEHOLDER} stands for all anonymous volumes, which the spec may adopt by a label.
  */
 public final class NamedHomes {
   private NamedHomes() {}
 
-  /** Returns the slots with their homes under this spec; empty if the spec lacks the label. */
+  /** Returns the slots' data, with the homes that this spec names; empty if it lacks the label. */
   static Optional<Map<Long, SlotData>> apply(
       SwarmView view, ServiceSpec spec, Map<Long, SlotData> currentSlots) {
     TaskSpec task = spec.taskTemplate();
@@ -34,7 +35,7 @@ public final class NamedHomes {
       return Optional.empty();
     }
     Map<Long, SlotData> slots = new HashMap<>(currentSlots);
-    // Forget the homes that only the label has named, and that no task has used yet.
+    // Forget the homes that only the label has named, and that no task has used yet (isNamed).
     slots.replaceAll(
         (_, data) ->
             new SlotData(
@@ -59,7 +60,7 @@ public final class NamedHomes {
                                     source ->
                                         home(view, source, hostAfterMoves(currentSlots, host))))
                         .toList();
-                slots.put(slot, new SlotData(homes, null, data.used()));
+                slots.put(slot, new SlotData(homes, null, data.used())); // no move; same last use
               }
             });
     slots.values().removeIf(data -> data.homes().isEmpty());
@@ -84,7 +85,7 @@ public final class NamedHomes {
         .map(host -> home(view, "", host));
   }
 
-  /** Returns the named host, or the node that its data have moved to, which new slots share. */
+  /** Returns the named host, or the node that its data have moved to, so new slots follow them. */
   private static String hostAfterMoves(Map<Long, SlotData> slots, String host) {
     return slots.values().stream()
         .flatMap(data -> data.homes().stream())

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * A subnet of the named overlay network that overlaps a host route on some nodes, given by their
- * sorted host names. The addresses of the ingress network carry no traffic.
+ * sorted host names. An overlap of ingress breaks nothing, as its addresses carry no traffic.
  */
 public record SubnetOverlap(
     String network, boolean ingress, String subnet, HostRoute route, List<String> nodes) {
@@ -43,7 +43,6 @@ public record SubnetOverlap(
     return onNodes(view, view.nodes().keySet());
   }
 
-  /** Like {@link #all}, but only for the routes of the given nodes. */
   public static List<SubnetOverlap> onNodes(SwarmView view, Collection<NodeId> nodes) {
     List<NetworkId> networks = new ArrayList<>(view.shared().addresses().networks().keySet());
     view.shared().ingress().ifPresent(networks::remove);
@@ -116,7 +115,7 @@ public record SubnetOverlap(
     String text =
         "subnet %s of network %s overlaps %s on %s%s"
             .formatted(subnet, network, routeText, nodeList, ingress ? "" : consequence);
-    // Strips control characters, because the nodes report these names themselves.
+    // Masks control characters, because the nodes report these names themselves.
     return text.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
   }
 

@@ -29,7 +29,7 @@ final class ChannelPool {
   private final Queue<Call> waiting = new ArrayDeque<>();
   private final Deque<ControlSocket> idle = new ArrayDeque<>();
   private final Map<ControlSocket, Call> busy = new HashMap<>();
-  private int openCount;
+  private int openCount; // includes channels that are still connecting
   private boolean retired;
 
   ChannelPool(Channels channels, InetSocketAddress manager, ControlSettings settings) {
@@ -38,7 +38,6 @@ final class ChannelPool {
     this.settings = settings;
   }
 
-  /** Sends a request without blocking. */
   synchronized CompletableFuture<byte[]> send(byte[] request) {
     if (waiting.size() >= Timeouts.MAX_OPEN_REQUESTS) {
       return CompletableFuture.failedFuture(
@@ -109,7 +108,7 @@ final class ChannelPool {
   }
 
   private void awaitResponse(ControlSocket socket) throws IOException {
-    // Each wait lasts half the idle timeout; only a busy channel waits more than once.
+    // Each wait lasts half the idle timeout. An idle channel waits once, a busy one three times.
     for (int timeouts = 0; !socket.awaitMessage(); timeouts++) {
       synchronized (this) {
         if (idle.remove(socket) || timeouts == 2) {

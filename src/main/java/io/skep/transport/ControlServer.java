@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager's control port, the API that other nodes call. It serves HTTP and channels (see {@link
- * ControlSocket}) over TLS 1.3. A client certificate is optional; each route decides whether it
- * needs one. The handshake fails for a certificate of another swarm or of a removed node.
+ * A manager's control port, the API that other nodes call. It serves HTTP and channels (streams of
+ * length-prefixed messages) over TLS 1.3. A client certificate is optional; each route decides if
+ * it needs one. The handshake fails for a certificate of another swarm or of a removed node.
  */
 public final class ControlServer {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
@@ -72,6 +72,7 @@ public final class ControlServer {
       ControlRoutes routes,
       ControlSettings settings) {
     Materializer materializer = SystemMaterializer.get(system).materializer();
+    // The handshake needs only a worker's rights; the role is checked for each request.
     SSLContext tls = credentials.context(peer -> allowed.test(peer.asWorker()));
     ControlRequestHandler controlRequestHandler =
         new ControlRequestHandler(allowed, routes, settings, materializer);
@@ -134,12 +135,11 @@ public final class ControlServer {
     }
   }
 
-  /** The local address; has the actual port if port 0 was requested. */
   public InetSocketAddress localAddress() {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /** Closes all connections of a node, including sessions. A reconnect is checked again. */
+  /** Closes all connections of a node, including its agent's. A reconnect is checked again. */
   public void disconnect(NodeId node) {
     openConnections.closeAll(node);
   }

@@ -29,7 +29,7 @@ public final class TaskStatuses {
     return status(state, message, null, container);
   }
 
-  /** The container is created. Includes its ID for clients; the suffix extends the message. */
+  /** The container is created; clients get its ID. {@code suffix} is appended to the message. */
   TaskStatus prepared(String container, String suffix) {
     return status(TaskState.READY, "prepared" + suffix, null, new ContainerStatus(container, 0, 0));
   }
@@ -38,7 +38,7 @@ public final class TaskStatuses {
     return status(TaskState.STARTING, message, null, container.status());
   }
 
-  /** The container runs; {@code suffix} is appended to the message, as for unsupported features. */
+  /** The container runs; {@code suffix} extends the message, such as with unsupported features. */
   TaskStatus running(ContainerView container, String suffix) {
     List<PortConfig> ports = container.hostPorts();
     return new TaskStatus(
@@ -92,14 +92,13 @@ public final class TaskStatuses {
         container.map(ContainerView::status).orElse(NO_CONTAINER));
   }
 
-  /** A user or an engine or host shutdown stopped the container: a failure with any exit code. */
+  /** A user, or an engine or host shutdown, stopped the container: a failure with any exit code. */
   TaskStatus interrupted(ContainerView container) {
     long code = container.exitCode();
     String message = code == 0 ? "task: ended from outside" : exitMessage(code, "");
     return status(TaskState.FAILED, TaskStatus.INTERRUPTED, message, container.status());
   }
 
-  /** Swarm's error message for a container that ended with an exit code other than 0. */
   static String exitMessage(long code, String cause) {
     String message = "task: non-zero exit (" + code + ")";
     return cause.isEmpty() ? message : message + ": " + cause;

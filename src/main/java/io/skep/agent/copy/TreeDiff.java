@@ -8,17 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass of an incremental copy of a directory tree: walks the sender's tree and the index of the
- * previous pass side by side, and sends the differences to the receiver. The final pass enters
- * every directory, so that the receiver verifies them all; other passes enter only changed ones.
+ * One pass of an incremental copy of a directory tree: walks the sender's tree and the index (the
+ * list of what the receiver has) of the previous pass side by side, and sends the differences. The
+ * final pass enters every directory, so that the receiver verifies them all; other passes enter
+ * only changed ones. A stamp holds an inode's timestamps, by which the next pass detects changes.
  */
 final class TreeDiff implements TreeWalk.Visitor {
-  /** A directory on the path from the root to the current position. */
   private static final class Level {
     final String name;
     final FileStatus status;
-    final boolean isNew;
-    long checksum;
+    final boolean isNew; // the receiver does not have it yet
+    long checksum; // the sum over its entries, which the receiver verifies
 
     Level(String name, FileStatus status, boolean isNew) {
       this.name = name;
@@ -66,7 +66,7 @@ final class TreeDiff implements TreeWalk.Visitor {
     }
     levels.add(new Level(name, status, old == null));
     Entry.ChangeStamp stamp = stamps.beforeReading(directory.inode(), status);
-    newIndex.add(new Entry(name, FileStatus.S_IFDIR, 0, "", 0, 0, stamp));
+    newIndex.add(new Entry(name, FileStatus.S_IFDIR, 0, "", 0, 0, stamp)); // no file data
     if (pass.isFinal() || old == null || !old.isUpToDate(status)) {
       enterOnReceiver();
     }

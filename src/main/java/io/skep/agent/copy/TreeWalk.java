@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Walks a directory tree depth-first. Tolerates concurrent changes, and fails at a mount point. */
 final class TreeWalk {
-  /** Limited because each level holds a file descriptor. */
+  /** Limits the depth, because each level holds a file descriptor. */
   static final int MAX_DEPTH = 10_000;
 
   /** Receives the entries of the tree. The root has an empty name. */
@@ -33,7 +33,7 @@ final class TreeWalk {
   private final List<Level> levels = new ArrayList<>();
   private String currentName = "";
   private long fileSystem;
-  private int namesInMemory;
+  private int namesInMemory; // sorted names of all levels that are not spilled to disk
 
   private TreeWalk(Visitor visitor, @Nullable Path scratchDir) {
     this.visitor = visitor;

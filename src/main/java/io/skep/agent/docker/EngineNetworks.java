@@ -27,7 +27,7 @@ final class EngineNetworks {
     return network.path("Name").asText();
   }
 
-  /** Returns the network's ID in the swarm; empty if this node did not create the network. */
+  /** Returns the network's ID in the swarm; empty if Skep did not create the network. */
   static String swarmId(JsonNode network) {
     return network.path("Labels").path(TaskLabels.NETWORK_ID).asText();
   }
@@ -61,7 +61,7 @@ final class EngineNetworks {
     if (body.path("EnableIPv6").asBoolean()) {
       HostIpv6.enableForwarding();
       if (HostIpv6.wasForwardingOff() && body.get("Labels") instanceof ObjectNode labels) {
-        labels.put(TaskLabels.NETWORK_FORWARDING_OFF, "true");
+        labels.put(TaskLabels.NETWORK_FORWARDING_OFF, "true"); // the host's prior setting
       }
     }
     body.at("/IPAM/Config").forEach(EngineNetworks::clearHostBits);
@@ -79,7 +79,6 @@ final class EngineNetworks {
     }
   }
 
-  /** Removes a network unless a container needs it; returns whether it is gone. */
   boolean removeIfUnused(JsonNode network) {
     return !isNeeded(network) && remove(network);
   }

@@ -76,7 +76,6 @@ final class HostConfigJson {
     }
   }
 
-  /** Returns the container port in the engine's notation, such as {@code 80/tcp}. */
   static String portKey(PortConfig port) {
     return port.targetPort() + "/" + Objects.requireNonNullElse(port.protocol(), "tcp");
   }
@@ -163,6 +162,7 @@ final class HostConfigJson {
     }
   }
 
+  /** Binds each port to the host addresses that the service's labels allow; "" means all. */
   private void addPortBindings(List<PortConfig> ports, PublishLabels publishing) {
     ObjectNode bindings = json.putObject("PortBindings");
     Map<PublishScope, List<String>> addresses = new HashMap<>();

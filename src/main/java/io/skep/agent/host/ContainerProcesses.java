@@ -68,6 +68,7 @@ public final class ContainerProcesses {
   public <K> Map<K, ContainerProcess> refresh(Map<K, ContainerProcess> previous) {
     long now = System.nanoTime();
     boolean isScanDue = now - lastScanNanos >= SCAN_INTERVAL_NANOS;
+    // Scan for containers whose process has just gone, and periodically for those that had ended.
     Map<K, ContainerProcess> missing = new HashMap<>(previous);
     missing.values().removeIf(process -> process.isRunning() ? !isGone(process) : !isScanDue);
     if (missing.isEmpty()) {

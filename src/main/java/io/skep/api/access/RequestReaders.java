@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The readers that the access table, {@code routes.txt}, refers to by name. A reader determines the
  * actions (permissions) that a request needs, by the rules in {@link RequiredActions}. It parses
  * the request with the same code as the handler, and replaces object names by the IDs that it has
- * authorized.
+ * authorized. A request may need a second user's approval, unless it is {@code HARMLESS}. {@code
+ * describedAs} says what it would do. A rule's scope says on which objects rights are needed.
  */
 final class RequestReaders {
   @FunctionalInterface
@@ -105,7 +106,7 @@ final class RequestReaders {
     if (rule.scope() == Scope.OBJECT
         || rule.scope() == Scope.DEPLOYMENT
         || rule.kind() == Kind.ACCESS) {
-      request.body(); // Receive it before reading the swarm state, as a client can delay it.
+      request.body(); // Receive the body before reading the swarm state, as a client can delay it.
     }
     SwarmView view = swarm.view().current();
     String nameOrId = rule.objectName(request.target());
@@ -116,7 +117,7 @@ final class RequestReaders {
   /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
   static RequestActions readDefault(RequestContext context) throws IOException {
     return switch (context.rule().scope()) {
-      // Open to the client, or checked and filtered elsewhere.
+      // Open to all (NAMED: all authenticated) clients, or checked and filtered elsewhere.
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
       case ALL -> context.actionsOnAll().describedAs(context.request().target().rawQuery());
       case OBJECT ->

@@ -26,9 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * {@code POST /skep/v1/data/prune}: removes unused copies of local volumes, where that is safe. In
- * the response, {@code kept} is the reason why a copy stays, and {@code unique} says that it may
- * hold data that its slots (replica positions, such as {@code db.1}) no longer have.
+ * {@code POST /skep/v1/data/prune}: removes unused copies of local volumes, where that is safe. A
+ * copy is a volume on one host; its users are the slots (replicas, such as {@code db.1}) that have
+ * mounted it. In the response, {@code kept} is the reason why a copy stays, and {@code unique} says
+ * that it may hold data that its slots have lost. A survey is a node's report on its volumes.
  */
 record CopyPruning(ManagerGate gate) implements Handler {
   @Override
@@ -67,7 +68,7 @@ record CopyPruning(ManagerGate gate) implements Handler {
     return done.thenApply(_ -> ApiResponse.json(200, response));
   }
 
-  /** Removes one copy, after a fresh check of the nodes and then of the current swarm state. */
+  /** Removes one copy, if the nodes confirm that its slots' current copies have files. */
   private CompletionStage<ObjectNode> remove(
       ActiveSwarm swarm, ApiRequest request, VolumeRecord copy) {
     CopyRemoval planned = new CopyRemoval(LocalVolumeRoutes.localData(swarm), copy);
@@ -98,7 +99,7 @@ record CopyPruning(ManagerGate gate) implements Handler {
                 return CompletableFuture.completedStage(json.put("kept", obstacle));
               }
               CompletionStage<?> deleted =
-                  removal.isUnreachable()
+                  removal.isUnreachable() // lost, or its node has left: drop only the record
                       ? CompletableFuture.completedStage(null)
                       : LocalVolumeRoutes.sendCommand(
                           swarm,

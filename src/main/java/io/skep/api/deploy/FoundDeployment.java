@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A deployment that was looked up for a client, among those that the client may see. */
+/** A stack deployment that was looked up for a client, among those that the client may see. */
 public record FoundDeployment(DeploymentId id, Deployment value) {
   private static final int MIN_ID_PREFIX_LENGTH = 4;
 
@@ -74,6 +74,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
                     .filter(found -> visibility.canSee(found.value.accessScope())));
   }
 
+  /** Rebuilds an ended deployment from its events, because the view keeps only recent ones. */
   private static Optional<FoundDeployment> replayFromLog(
       SwarmHistory history, SwarmView view, String id) {
     if (!id.matches("[0-9a-z]{25}")) {
@@ -92,7 +93,6 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
         .map(found -> new FoundDeployment(new DeploymentId(id), found));
   }
 
-  /** Reads the deployment's changes, with their full specs, from its first event. */
   StackChanges changes(SwarmHistory history, SwarmView view) {
     if (history
             .of(EntityKind.DEPLOYMENT.persistenceId(id.value()))

@@ -51,7 +51,7 @@ final class ApprovalUses {
     this.history = history;
   }
 
-  /** Makes a request run only while its approval is valid, unless that was used up in advance. */
+  /** Wraps a handler to require a valid approval, unless the request consumed it beforehand. */
   Handler guard(Handler handler) {
     return request ->
         ApprovalHeader.of(request.headers())
@@ -60,7 +60,7 @@ final class ApprovalUses {
             .orElseGet(() -> handler.handle(request));
   }
 
-  /** Records the use of the approval by a request that a previous leader may have executed. */
+  /** Records the approval's use by a retried request, which a previous leader may have run. */
   CompletionStage<ApiResponse> recordRecoveredUse(
       ApiRequest request, CompletionStage<ApiResponse> recovered) {
     return ApprovalHeader.of(request.headers())
@@ -147,6 +147,7 @@ final class ApprovalUses {
         .orElse(0L);
   }
 
+  /** Finds an event with the approval, except records of refusals and idempotency keys. */
   private Optional<LoggedEvent> findApprovedChange(String id, long after) {
     return history
         .streamAfter(after)

@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Writes audit log records for the requests that this node serves and that cause no swarm event of
- * their own. Its methods block.
+ * their own. A "disclosure" is a response with keys, tokens or a copy of data. Its methods block.
  */
 public final class RequestRecorder {
   /**
@@ -40,7 +40,6 @@ public final class RequestRecorder {
   private final Function<String, Optional<Principal>> sessions;
   private final IdSource ids = new IdSource(new SecureRandom());
 
-  /** {@code sessions} finds the user of a dashboard session by its token. */
   public RequestRecorder(
       RequestLog log,
       SwarmLifecycle lifecycle,
@@ -70,7 +69,7 @@ public final class RequestRecorder {
       return;
     }
     Operation operation = Operation.of(request.head().method(), request.target());
-    if (!log.isRecording()) {
+    if (!log.isRecording()) { // outside a swarm, only a join is recorded
       if (operation.is("join", "swarm")) {
         RequestRecordBuilder join = describe(request, operation);
         request.onOutcome((status, body) -> log.add(join.build(request.principal(), status)));
@@ -84,7 +83,7 @@ public final class RequestRecorder {
             }
           });
     } else if (operation.is("leave", "swarm") && wouldLeave(request)) {
-      // Record in advance, because after leaving, the node cannot reach the swarm's log.
+      // Record in advance (status 0: unknown), because after leaving, the log is out of reach.
       log.add(describe(request, operation).build(request.principal(), 0));
       log.awaitDelivery(DELIVERY_TIMEOUT);
     } else if (recording != RecordingMode.BY_EVENTS_OR_NODE || isNodeLocal(request, operation)) {
@@ -97,11 +96,13 @@ public final class RequestRecorder {
     return new RequestRecordBuilder(request, operation, subjects, ids.next());
   }
 
+  /** Whether a leave will succeed: it is forced, or the node is an unlocked worker. */
   private boolean wouldLeave(IncomingRequest request) {
     return request.query().flag("force")
         || (lifecycle.activeSwarm().isEmpty() && lifecycle.state() != LocalNodeState.LOCKED);
   }
 
+  /** Whether the request changes only this node, so that no swarm event will record it. */
   private boolean isNodeLocal(IncomingRequest request, Operation operation) throws IOException {
     if (operation.is("remove", "network")) {
       return subjects.swarmNetwork(operation.name()).isEmpty();
@@ -135,6 +136,7 @@ public final class RequestRecorder {
     }
   }
 
+  /** A "dashboard" disclosure is a sign-in, which is recorded under the new session's user. */
   private void recordDisclosure(
       IncomingRequest request,
       Operation operation,

@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * {@code GET /skep/v1/services/{id}/revisions} and {@code POST /skep/v1/services/{id}/rollback}:
  * lists the specs that a service has had, and rolls the service back to any of them. A view is the
  * swarm's state after an event; its horizon is the point before which events are pruned or
- * archived.
+ * archived. A response header lists the IDs of earlier services of the same name.
  */
 public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor diskExecutor) {
   private static final int GONE = 410;
@@ -86,6 +86,7 @@ public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor
       throw HistoryErrors.notFound(view, "service " + nameOrId + " not found");
     }
     ServiceId id = new ServiceId(found.id());
+    // If a removed service's first events are archived, use the state just before its removal.
     boolean needsPastView =
         found.isRemoved() && history.eventsOf(found.persistenceId()).isPartlyArchived();
     ServiceRevisions revisions =
@@ -198,7 +199,7 @@ public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor
                         .formatted(
                             number,
                             service.value().name(),
-                            view.horizon().isOfArchive()
+                            view.horizon().isOfArchive() // the horizon is the archive's end
                                 ? "is in the archive"
                                 : "was a run or a scaling, which the retention has removed")));
   }

@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes tasks as the API shows them. */
+/** Encodes tasks as Docker's API shows them; a one-off ("skep run") task under its service. */
 final class TaskJson {
   private TaskJson() {}
 
-  /** Encodes a task. Whether it is a job task comes from its service, whose mode never changes. */
+  /** Encodes a task. Its service tells if it is a job task, as a service's mode never changes. */
   static byte[] render(SwarmView view, TaskId id, Versioned<Task> entry) {
     return render(view, id, entry, entry.value().status().err());
   }
@@ -53,7 +53,7 @@ final class TaskJson {
         json,
         id.value(),
         entry.index(),
-        entry.wallClockCreatedAt(task.createdAt()),
+        entry.wallClockCreatedAt(task.createdAt()), // stored times are shifted after clock jumps
         entry.wallClockUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();

@@ -85,7 +85,7 @@ public final class UiRoutes {
     return ApiResponse.empty(302).with("Location", location).with("Cache-Control", "no-store");
   }
 
-  /** Exchanges a sign-in link for a session token, and reports whether OIDC is available. */
+  /** Exchanges a sign-in link's code for a session token, and says if OIDC is available. */
   private ApiResponse createSession(ApiRequest request) {
     return ApiResponse.json(
         200,

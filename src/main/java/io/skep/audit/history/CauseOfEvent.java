@@ -58,7 +58,7 @@ final class CauseOfEvent {
     return switch (event.recorded().event()) {
       case TaskCreated created when created.replaces() != null ->
           newRevision(event, created).or(() -> storedCause(event));
-      // The stored cause is the task that it waited for, so its creation explains it better.
+      // A task is told to run. The stored cause is a task that it waited for; prefer its creation.
       case TaskDesired(TaskState desired) when desired.isWanted() ->
           firstEventOfEntity(event).or(() -> storedCause(event));
       case TaskStatusChanged(TaskStatus status)
@@ -130,12 +130,13 @@ final class CauseOfEvent {
     return event.recorded().meta().cause().value().matches("command:\\S+ skep restore( .*)?");
   }
 
-  /** Whether the event may change the node's tasks; a re-registration or new routes cannot. */
+  /** Whether the event may change the node's tasks; a re-registration or new host routes cannot. */
   static boolean affectsTasks(LoggedEvent event) {
     return switch (event.recorded().event()) {
       case ManagerStatusChanged changed -> false;
       case NetworksRepaired repaired -> false;
       case NodeDescribed described ->
+          // the end of the cause says why the node described itself
           Stream.of(" register", " routes")
               .noneMatch(event.recorded().meta().cause().value()::endsWith);
       default -> true;
@@ -297,7 +298,7 @@ final class CauseOfEvent {
         .flatMap(revisions -> revisions.eventOf(task.revision()))
         .map(
             revisionEvent ->
-                // true: compare task specs only
+                // Go back to the first revision with the same task spec.
                 RepeatedSpecs.origin(eventHistory, revisionEvent, true).orElse(revisionEvent));
   }
 }

@@ -40,7 +40,7 @@ public final class EventJson {
 
   private EventJson() {}
 
-  /** Mix-in that omits the state snapshots in history-pruning events: large and internal. */
+  /** Omits the large, internal state snapshots of the events that prune or archive history. */
   @JsonIgnoreProperties({"derived", "part"})
   private interface WithoutState {}
 
@@ -86,7 +86,7 @@ public final class EventJson {
     return json;
   }
 
-  /** Returns a copy of the mapper that writes {@code data}, for introspecting the fields. */
+  /** Returns a copy of the mapper for events' {@code data}, to introspect their fields. */
   public static ObjectMapper mapper() {
     return MAPPER.copy();
   }

@@ -45,11 +45,10 @@ public final class ViewDiff {
   }
 
   /**
-   * An object that differs.
+   * An object that differs. {@code name} is for display, such as {@code web.1}, and {@code summary}
+   * describes the differences in one line.
    *
    * @param id for a task, that of the newer task in the slot (replica position)
-   * @param name its display name, such as {@code web.1}
-   * @param summary a one-line description of the differences
    * @param differences the differences of its spec and state, with complete values; none for a task
    * @param relatedIds the object's own id or, for a task, the ids of its services and nodes
    */
@@ -135,7 +134,7 @@ public final class ViewDiff {
           Versioned<V> current = after.get(id);
           if (current == null) {
             found.add(change(kind, id, name.apply(from, id), How.REMOVED, List.of()));
-          } else if (current.index() != old.index()) {
+          } else if (current.index() != old.index()) { // the log index of the last change
             List<Difference> different = compare.apply(old.value(), current.value());
             if (!different.isEmpty()) {
               found.add(change(kind, id, name.apply(to, id), How.CHANGED, different));

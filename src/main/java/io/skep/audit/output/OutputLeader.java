@@ -58,7 +58,7 @@ final class OutputLeader implements ViewListener {
   void start(Consumer<Throwable> onFailure) {
     SwarmView view = context.view().addListener(this);
     updateManagers();
-    collect(view, view.tasks().keySet());
+    collect(view, view.tasks().keySet()); // tasks that failed before this term
     Thread.ofVirtual()
         .name("output-expiry")
         .uncaughtExceptionHandler((thread, error) -> onFailure.accept(error))
@@ -124,7 +124,7 @@ final class OutputLeader implements ViewListener {
   }
 
   FailedTaskOutput.Removed remove(ServiceId service) {
-    if (!context.view().current().supports(Feature.LAST_OUTPUT)) {
+    if (!context.view().current().supports(Feature.LAST_OUTPUT)) { // off during an upgrade
       return new FailedTaskOutput.Removed(0, List.of());
     }
     requireMajority(replicator.awaitMajorityMerged(MAJORITY_TIMEOUT));

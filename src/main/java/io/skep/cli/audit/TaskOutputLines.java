@@ -25,9 +25,9 @@ final class TaskOutputLines {
   }
 
   /**
-   * Prints the output of the first task that the explanation is about, or for a service that of its
-   * latest failure. Does not throw if the output cannot be fetched, because the explanation is
-   * useful without it.
+   * Prints the output of the first task that the explanation (the JSON of {@code skep why}) is
+   * about, or for a service that of its latest failure. Does not throw if the output cannot be
+   * fetched, because the explanation is useful without it.
    */
   static void print(PrintWriter out, ApiClient apiClient, JsonNode explanation) {
     boolean isDeployment = explanation.has("deployment");
@@ -37,8 +37,8 @@ final class TaskOutputLines {
     boolean failed =
         (explanation.path("state").asText() + explanation.path("reason"))
             .matches("(?s)failed.*|.*(non-zero exit|out of memory|health check).*");
-    String access = explanation.path("output").asText("readable");
-    if (!access.equals("readable")) { // A denied request would be recorded in the event log.
+    String access = explanation.path("output").asText("readable"); // or "denied", "removed"
+    if (!access.equals("readable")) { // Do not try: the audit log would record the denial.
       if (failed && access.equals("denied")) {
         out.println("  Last output: " + PERMISSION_NEEDED);
       }
@@ -76,6 +76,7 @@ final class TaskOutputLines {
     }
   }
 
+  /** Picks a task that failed during the deployment, or one that the explanation names. */
   private static Optional<JsonNode> relevantTask(JsonNode explanation, JsonNode tasks) {
     if (explanation.has("deployment")) {
       // "because" lists the causes of the deployment's state, newest first.

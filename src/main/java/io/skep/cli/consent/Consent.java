@@ -29,7 +29,7 @@ public final class Consent {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
-  /** What a command does in a script that passes neither option. Scripts depend on this. */
+  /** Whether a command makes its change in a script without either option. Scripts rely on it. */
   public enum ScriptDefault {
     ACTS,
     PREVIEWS,
@@ -98,7 +98,6 @@ public final class Consent {
     return isConfirmed("Continue?", script);
   }
 
-  /** Like {@link #confirm(String, ScriptDefault)}, for a command that does not ask in a script. */
   public boolean confirm(String action) {
     return confirm(action, ScriptDefault.ACTS);
   }

@@ -35,6 +35,7 @@ final class SortedLines {
 
   private record Batch(FileChannel file, int lines) {}
 
+  /** The next line of a batch during the merge. */
   private record Head(LogLine line, int batch, Iterator<LogLine> rest) {}
 
   private final long batchBytes;
@@ -106,7 +107,7 @@ final class SortedLines {
         Instant time = line.time();
         out.writeLong(time.getEpochSecond());
         out.writeInt(time.getNano());
-        out.writeUTF(line.slot());
+        out.writeUTF(line.slot()); // the replica, such as web.1
         out.writeBoolean(line.isStderr());
         out.writeInt(text.length);
         out.write(text);

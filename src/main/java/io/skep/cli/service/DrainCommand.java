@@ -80,6 +80,7 @@ public final class DrainCommand implements Callable<Integer> {
       String id = plan.path("node").asText();
       JsonNode move = null;
       MoveClient moves = new MoveClient(api, consent.previewWriter());
+      // Resume a data move that is already under way, if any. A move ends by starting the drain.
       String moveId = moveData ? moves.findDrainMove(id).orElse("") : "";
       JsonNode movePlan = moveData && moveId.isEmpty() ? planMove(moves, id) : null;
       if ((moveId.isEmpty() || consent.dryRun) && !isConfirmed(api, plan, movePlan)) {
@@ -146,9 +147,8 @@ public final class DrainCommand implements Callable<Integer> {
     return plan.findValue("to") == null ? null : plan; // "to" is a target node
   }
 
-  /** Prints the plan, and returns whether to carry it out. */
   private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode movePlan) {
-    // A script needs --yes to move data, and with the default DRAIN_CONSENT to cause an outage.
+    // A script needs --yes to move data, and to cause an outage if the swarm has that default.
     ScriptDefault scriptMode =
         movePlan != null || (!detach && causesOutage(plan) && api.hasDefault(Default.DRAIN_CONSENT))
             ? ScriptDefault.ASKS_OR_FAILS
@@ -203,8 +203,8 @@ public final class DrainCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the services that would start without their local volumes. A manager of 0.4.0 sends no
-   * {@code leavesData}, so the names are then taken from the details of its plan.
+   * Returns the services that would start without their local volumes. A manager of Skep 0.4.0
+   * sends no {@code leavesData}, so the names are then taken from the details of its plan.
    */
   static List<String> servicesLeavingData(JsonNode plan) {
     Stream<JsonNode> names =

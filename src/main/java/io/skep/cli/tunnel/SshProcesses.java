@@ -29,7 +29,7 @@ final class SshProcesses {
   /** Ignores SIGINT: Control-C reaches ssh too, but {@code skep run} still needs the connection. */
   private static final String LOGIN_SCRIPT = "trap '' INT; exec ssh \"$@\"";
 
-  /** The later ssh processes catch even an ignored SIGINT, so they leave the process group. */
+  /** Later ssh processes handle even an ignored SIGINT, so they must leave the process group. */
   private static final String SESSION_SCRIPT =
       """
       command -v setsid >/dev/null && exec setsid ssh "$@"

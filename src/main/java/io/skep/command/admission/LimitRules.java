@@ -33,19 +33,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Applies the size and count limits to commands, both in real and in dry runs. */
+/** Applies the size and count limits to commands. A "payload" is a secret or config. */
 public final class LimitRules {
   private LimitRules() {}
 
   /**
-   * What a command requests.
-   *
-   * @param refusal why the object alone would be too large
-   * @param demand the tasks, memory and subscriptions that it would add to the swarm's {@link
-   *     Usage}
+   * What a command requests: its {@code demand} in tasks, memory and event subscriptions, which
+   * adds to the swarm's {@link Usage}. {@code refusal} says why the object itself is too large.
    */
   public record Claim(Optional<Exceeded> refusal, Demand demand) {
-    /** The claim of a command that needs no resources; the object is still measured afterwards. */
+    /** Needs no resources, but still makes {@link Usage} measure the object afterwards. */
     static final Claim NOTHING = new Claim(Optional.empty(), Demand.NONE);
   }
 
@@ -55,8 +52,7 @@ public final class LimitRules {
     Supplier<Optional<Object>> currentSpec = () -> spec(view, kind, id);
     return Optional.ofNullable(
         switch (command) {
-          // Always allowed: the orchestrator has checked the spec, and could not react to a full
-          // swarm.
+          // Always allowed: the orchestrator has checked the spec, and cannot handle a refusal.
           case ServiceCommand.RollBackFailedUpdate rollback -> Claim.NOTHING;
           case ServiceCommand.SetUpdateStatus status -> null;
           case ServiceCommand.PromoteCanaries promote -> null;
@@ -114,7 +110,6 @@ public final class LimitRules {
     return Optional.empty();
   }
 
-  /** Returns the limit that this spec alone would exceed, regardless of the rest of the swarm. */
   public static Optional<Exceeded> checkPerService(
       Limits limits, SwarmView view, ServiceId id, ServiceSpec spec) {
     return ServiceLimits.check(
@@ -197,6 +192,7 @@ public final class LimitRules {
     };
   }
 
+  /** Returns the size of the encrypted ("sealed") data of a secret or config. */
   private static long payloadBytes(SwarmView view, EntityKind kind, String id) {
     return view.shared()
         .payload(kind, id)

@@ -77,7 +77,7 @@ public final class ServedArchive implements ArchiveServer {
     }
   }
 
-  /** Builds the swarm's state from the piece's initial state, if it has one, and its events. */
+  /** Builds the swarm's state from the snapshot that begins the piece, if any, and its events. */
   private static LiveView buildView(EventLog log) {
     LiveView view = new LiveView();
     EventHistory history = new EventHistory(log);

@@ -40,11 +40,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param all the complete configuration, which Pekko and the plugins read themselves
  * @param journal where the swarm's events are stored
- * @param commandTimeout after which a command fails as unavailable
  * @param entityIdle how long an entity (the actor of one object) stays in memory without a command
  * @param leaderWait how long a request waits for a leader
  * @param warmupWrites the number of writes with which a follower warms up the JIT for leading
- * @param idempotencyKeyTtl how long the response for an idempotency key is remembered
  * @param control limits of the port on which managers serve other nodes
  * @param renewal when a node renews its certificate
  * @param membership failure detection and sessions
@@ -104,7 +102,7 @@ public record Settings(
 
   /**
    * Validates the settings that are otherwise read later or only on managers, so that a wrong value
-   * throws {@link StartupException} now, and not at a promotion.
+   * throws {@link StartupException} at the start, and not when the node becomes a manager.
    */
   public Settings validated() {
     try {

@@ -27,6 +27,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Rewrites requests for plain containers (those that are not tasks) that mount Docker's socket.
  * They get a socket of the swarm's API instead (a "passed" socket), with their creator's rights.
+ * {@code served} has all open API sockets, also those of tasks. {@code defaultsFormat} identifies
+ * the release whose default behaviours the swarm has adopted.
  */
 record PlainContainers(
     Supplier<HostSockets> host,
@@ -51,7 +53,7 @@ record PlainContainers(
     if (SocketSources.bindSources(container).stream().noneMatch(isSocket)) {
       return next.handle(request);
     }
-    // Replace sockets only by label, for a task, or once the swarm has made this the default.
+    // Replace only if a label asks for it, the client is a task, or the swarm has this default.
     if (!container.path("Labels").has(DockerSocketLabels.SOCKET)
         && !Default.PLAIN_SOCKETS.isIn(defaultsFormat.getAsInt())
         && !request.principal().isTask()) {
@@ -91,7 +93,7 @@ record PlainContainers(
     return transform(response, container -> SocketSources.restoreSources(container, isSocket));
   }
 
-  /** Matches passed sockets too, so that a copied container acts for whoever copied it. */
+  /** Matches passed sockets too, so that a copied container gets the rights of its copier. */
   private Predicate<String> socketMatcher() {
     HostSockets hostSockets = host.get();
     return source -> hostSockets.isDockerSocket(source) || SocketOwner.isPassedSocket(source);

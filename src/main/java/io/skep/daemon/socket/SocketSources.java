@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /**
  * Replaces the sources of a container's mounts of the Docker socket, and restores the originals in
  * responses. Otherwise, tools that compare a container with their own spec would recreate it
- * forever, and tools that copy a container would pass on another client's socket.
+ * forever, and tools that copy a container would pass on a socket with another client's rights.
  */
 final class SocketSources {
   /** The prefix of the labels that store the original source of each mount target. */
@@ -22,7 +22,6 @@ final class SocketSources {
 
   private SocketSources() {}
 
-  /** Returns the sources of the bind mounts in a request to create a container. */
   static List<String> bindSources(JsonNode request) {
     List<String> sources = new ArrayList<>();
     mapSources(

@@ -29,8 +29,8 @@ final class ContainerTrace {
 
   private final KnownNetworks known; // the managers' network state
   private final AgentQuestions agents; // sends queries to nodes
-  private final NetworkCheck check;
-  private final Trace trace;
+  private final NetworkCheck check; // sends probe packets between nodes
+  private final Trace trace; // collects the steps; pass returns true, and fail false
   private final TaskEndpoint client;
   private final String clientName;
 
@@ -48,7 +48,6 @@ final class ContainerTrace {
     this.clientName = KnownNetworks.shortName(client);
   }
 
-  /** Traces a connection to a service by its name. */
   void toService(ServiceEndpoint service) {
     Optional<OverlayNetwork> common = sharedNetwork(service.name(), service.aliases().keySet());
     if (common.isEmpty()) {
@@ -73,7 +72,6 @@ final class ContainerTrace {
     traceRoutes(network, vip, ready);
   }
 
-  /** Traces a connection to a container by its address. */
   void toContainer(TaskEndpoint target) {
     sharedNetwork(KnownNetworks.shortName(target), target.addresses().keySet())
         .ifPresent(network -> traceRoutes(network, "", List.of(target)));
@@ -206,7 +204,7 @@ final class ContainerTrace {
     if (targetNode.equals(node)) {
       return awaitRoutes(answer).isPresent() && trace.pass(node.name(), title + " runs here too");
     }
-    String nextHop = routes.nodes().getOrDefault(address, "no node"); // by container address
+    String nextHop = routes.nodes().getOrDefault(address, "no node"); // node by container
     String device = "vx" + network.vxlan();
     // Encrypted packets go to an address inside the tunnel, not to the node's address.
     boolean isRight =

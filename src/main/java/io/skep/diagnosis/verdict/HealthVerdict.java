@@ -13,10 +13,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a service, node or stack.
- *
- * @param code the kind of reason, machine-readable
- * @param task the task that best shows the problem; null if none does
+ * The health of a service, node or stack. {@code code} is the kind of reason, machine-readable;
+ * {@code task} is the task that best shows the problem, if any does.
  */
 public record HealthVerdict(State state, String code, String reason, @Nullable TaskId task) {
   /** The code of a service that a user stopped, and of an idle stack with such a service. */
@@ -88,7 +86,7 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
         verdict.task());
   }
 
-  /** Returns a node's verdict; {@code tasks} have not ended. Its conditions are reported faults. */
+  /** Returns a node's verdict, given how many of its tasks have not ended. */
   public static HealthVerdict ofNode(Node node, long tasks) {
     String message = node.statusMessage().orElse("");
 
@@ -110,8 +108,9 @@ public record HealthVerdict(State state, String code, String reason, @Nullable T
           message.isEmpty() ? "it has not reported yet" : message);
     }
     if (!node.conditions().isEmpty()) {
-      NodeCondition worst = node.conditions().getFirst();
+      NodeCondition worst = node.conditions().getFirst(); // a fault that the node reports
       return new HealthVerdict(
+          // even tasks without swarm networks
           worst.blocksTasks(false) && !node.isDrained() ? State.FAILING : State.DEGRADED,
           "condition",
           message);

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Builds the answers of {@code skep why}: history, health and remedies. Reads from disk. */
+/** Builds the answers of {@code skep why}: history, health and suggested fixes. Reads from disk. */
 public record Diagnostician(WhyContext context) {
-  /** Diagnoses an object, given the visible, non-empty part of its {@link CauseChain}. */
+  /** Diagnoses an object, given the non-empty part of its cause chain that the client may see. */
   public Diagnosis of(NamedObject object, List<LoggedEvent> chain) {
     String id = object.id();
     return switch (object.kind()) {
@@ -37,7 +37,7 @@ public record Diagnostician(WhyContext context) {
     };
   }
 
-  /** Diagnoses the first event of a cause chain. */
+  /** Diagnoses the first event of a cause chain, in which each event is followed by its cause. */
   public Diagnosis ofEvent(List<LoggedEvent> chain) {
     CauseReport causes =
         CauseReport.of(context.view(), chain, context.viewsBefore(chain), context.masking());
@@ -63,7 +63,7 @@ public record Diagnostician(WhyContext context) {
         List.of());
   }
 
-  /** Uses the health verdict of the slot, because a crash loop's current task has no error yet. */
+  /** Uses the health of the task's replica, as a crash loop's current task has no error yet. */
   private Diagnosis ofTask(Diagnosis diagnosis, TaskId id, Task task) {
     ServiceRemedies remedies = new ServiceRemedies(context, task.serviceId());
     String reason = diagnosis.report().reason();
@@ -92,7 +92,7 @@ public record Diagnostician(WhyContext context) {
       return withDetails(causes, chain, Optional.empty());
     }
     HealthVerdict verdict = context.verdict(id);
-    // These two verdicts only count tasks, so keep the report's reason, which names a missing one.
+    // These verdicts only count tasks, so keep the report's reason, which names a missing task.
     boolean onlyCounts = Set.of("running", "starting").contains(verdict.code());
     Diagnosis diagnosis =
         withDetails(

@@ -67,7 +67,7 @@ public sealed interface ServiceRejection extends Rejection {
     }
   }
 
-  /** There are no canaries that could be promoted now. */
+  /** The service has no canaries (trial tasks of an update) that could be promoted now. */
   record NotPromotable(String name, String why) implements ServiceRejection {
     @Override
     public Code code() {

@@ -8,12 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A placement constraint: {@code KEY == VALUE} or {@code KEY != VALUE}.
+ * A placement constraint: {@code KEY == VALUE} if {@code equal}, else {@code KEY != VALUE}.
  *
  * <p>Values are compared case-insensitively, keys of labels case-sensitively. An unknown key never
  * matches, with either operator. Grammar and error messages are those of SwarmKit.
- *
- * @param equal whether the operator is {@code ==}
  */
 public record Constraint(String key, boolean equal, String value) {
   private static final Pattern KEY = Pattern.compile("(?i)[a-z_][a-z0-9\\-_.]+");

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
-/** A deployment's progress for one service, with a detail message for users that may be empty. */
+/** The progress of a deployment's step (its change to one service), with an optional message. */
 public record Progress(ServiceStep step, Stage stage, String detail) {
   public enum Stage {
     UNCHANGED,
@@ -66,7 +66,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
       return new Progress(step, Stage.FAILED, done.problem());
     }
     if (step.changesService() && done != null) {
-      ServiceStep.Version to = step.to();
+      ServiceStep.Version to = step.to(); // the target; null for a removal
       return new Progress(
           step,
           Stage.DONE,
@@ -82,7 +82,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
 
   private static Progress fromRollout(Rollout rollout, ServiceStep step) {
     ServiceStep current = rollout.changes().service(step.name()).orElseThrow();
-    if (!rollout.isChangedOrAwaited(current)) {
+    if (!rollout.isChangedOrAwaited(current)) { // awaited by a service that depends on it
       return new Progress(step, Stage.UNCHANGED, "");
     }
     Stage stage =
@@ -109,7 +109,7 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
         .map(readiness -> new Progress(step, stage, readiness.detail()))
         .orElseGet(
             () -> {
-              List<String> all = rollout.blockers(current);
+              List<String> all = rollout.blockers(current); // services to wait for
               List<String> direct = all.stream().filter(current::dependsOn).toList();
               List<String> awaited = direct.isEmpty() ? all : direct;
               return new Progress(

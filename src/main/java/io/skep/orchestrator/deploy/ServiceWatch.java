@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives a service's {@link Readiness} from its tasks, after a stack deployment has changed it. A
- * slot is one replica, with its successive tasks. A task serves if it runs and is healthy, and is
- * runnable if it should run and has not ended.
+ * slot is one replica, with its successive tasks. A task serves if it runs and is healthy, is
+ * wanted if it should run, and is runnable if it also has not ended. An update is open while it
+ * runs or is paused. Canaries are trial tasks of an update, which then awaits their promotion.
  */
 final class ServiceWatch {
   private static final int MAX_RESTARTS = 3;
@@ -53,7 +54,6 @@ final class ServiceWatch {
   private final boolean allowsPending; // whether tasks may stay without a node
   private final List<SlotHistory> slots;
 
-  /** The service must exist. {@code change} is the deployment's change to it. */
   ServiceWatch(Rollout rollout, ServiceId id, Deployments.Applied change) {
     this.view = rollout.view();
     this.deployment = rollout.deployment();
@@ -92,7 +92,7 @@ final class ServiceWatch {
   }
 
   Readiness readiness() {
-    if (service.runsNoTasks()) {
+    if (service.runsNoTasks()) { // stopped, not scheduled yet, or a job restored by a rollback
       return readinessOf(State.READY, "has its spec back, and does not run");
     }
     return persistentFailure()
@@ -125,7 +125,7 @@ final class ServiceWatch {
     String why =
         status != null && service.hasPausedUpdate() && !allExitedAsIntended()
             ? status.message()
-            : change.rolledBack();
+            : change.rolledBack(); // the reason, if something else has rolled the service back
     if (why != null) {
 
       return Optional.of(
@@ -191,7 +191,7 @@ final class ServiceWatch {
         && isPlannerIdle();
   }
 
-  /** Whether the service's planner has no commands left to issue. */
+  /** Whether the orchestrator has no commands left to issue, judged by a dry run. */
   private boolean isPlannerIdle() {
     return new ServicePlanner(() -> new TaskId("trial"), limits)
         .plan(view, id, now)
@@ -199,10 +199,12 @@ final class ServiceWatch {
         .isEmpty();
   }
 
+  /** Whether the deployment waits for the task to serve. */
   private boolean isAwaited(Task task) {
     return !hasExitedAsIntended(task) && !(allowsPending && task.failedToSchedule());
   }
 
+  /** Ready once all awaited tasks serve, and have run for the monitoring period. */
   private Readiness serviceReadiness() {
     boolean isPlannerIdle = isPlannerIdle();
     List<Task> awaited = currentTasks().filter(this::isAwaited).toList();
@@ -271,7 +273,6 @@ final class ServiceWatch {
         };
   }
 
-  /** Returns when the task will have run for the monitoring period. */
   private Instant monitoredUntil(Task task) {
     UpdateConfig config = service.spec().updateConfig();
     Duration monitor = config == null ? UpdateConfig.DEFAULT_MONITOR : config.monitorOrDefault();
@@ -279,7 +280,7 @@ final class ServiceWatch {
     if (since == null) {
       return Instant.MAX;
     }
-    // An update monitors the tasks that it creates.
+    // The rolling update has already monitored the tasks that it created.
     boolean alreadyMonitored = task.isMadeByUpdate() && service.hasNoOpenUpdate();
     if (!isSinceChange(task)) {
       return task.replaces() == null
@@ -430,13 +431,13 @@ final class ServiceWatch {
             replacesTasks() ? "replaced" : "are up");
   }
 
-  /** Whether the change replaces tasks, in which case the progress message omits the old ones. */
+  /** Whether the change replaces running tasks, rather than only starting new ones. */
   private boolean replacesTasks() {
     return runnableTasks()
         .anyMatch(task -> !isUpToDate(task) || (isSinceChange(task) && task.isMadeByUpdate()));
   }
 
-  /** Appends the error, unless the message (of canaries or an update) already contains it. */
+  /** Appends the error, unless the message already contains it. */
   private static String withError(String message, String error) {
     return message.contains(error) ? message : message + " (" + error + ")";
   }

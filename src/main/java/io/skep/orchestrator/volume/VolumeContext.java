@@ -24,14 +24,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster volume with its tasks and nodes, as of one view of the swarm. An attachment is the
- * volume's presence on one node, and a grant is one task's right to use it there.
- *
- * @param users the tasks that were assigned this volume and should run, the oldest first
+ * A cluster (CSI) volume with its tasks and nodes, in one snapshot (view) of the swarm. An
+ * attachment is the volume's presence on one node, and a grant is one task's right to use it there.
+ * Its {@code users} are the tasks that were assigned the volume and should run, the oldest first.
  */
 record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<VolumeTask> users) {
 
-  /** A task that uses the volume. */
   record VolumeTask(TaskId id, Versioned<Task> entry) {
     Task task() {
       return entry.value();
@@ -52,7 +50,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
 
     /** Whether the node has prepared everything else for the task and waits for its volumes. */
     boolean isWaitingForVolumes() {
-      // A skep run task's container is created earlier, so that its client can attach first.
+      // A one-off ("skep run") task gets its container earlier, so its client can attach first.
       TaskState creationState =
           OneOffNames.isOneOff(task().serviceId()) ? TaskState.PREPARING : TaskState.STARTING;
       return task().state() == creationState && !hasContainer();
@@ -89,7 +87,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
     return node(id).flatMap(node -> Volumes.host(id, node, volume()));
   }
 
-  /** Returns the live node that can unmount: the attached one, or its host after a rejoin. */
+  /** Returns the attached node if it is not down, else its machine under a new node ID. */
   Optional<NodeId> nodeAbleToUnmount(Attachment attachment) {
     return Volumes.unmountingNode(view, volume(), attachment);
   }
@@ -109,7 +107,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
   /**
    * Returns when to detach the volume from a lost node; empty if only an operator may do so. A
    * volume that needs fencing is detached only if its driver can cut a node off ({@code detaches}).
-   * A swarm that has not adopted the default {@code VOLUME_FENCING} trusts every driver to do that.
+   * An upgraded swarm trusts every driver to do so until it opts in to {@code VOLUME_FENCING}.
    */
   Optional<Instant> autoDetachTime(Attachment attachment) {
     Instant since =
@@ -126,9 +124,8 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
   }
 
   /**
-   * Returns a force-removed volume that has the same data and is still attached.
-   *
-   * @param node a node on which a leftover mount also counts as attached; null for none
+   * Returns a force-removed volume that has the same data and is still attached. On {@code node},
+   * if one is given, a leftover mount also counts as attached.
    */
   Optional<VolumeContext> attachedPredecessor(@Nullable NodeId node) {
     return view.shared().volumes().predecessorsWithSameData(id).stream()

@@ -50,7 +50,6 @@ final class SegmentFile {
     return dataEnd < HEADER.length && startsWithHeader(dataEnd);
   }
 
-  /** Whether there is only padding from this offset on. */
   boolean endsAt(int offset) {
     return offset >= dataEnd;
   }
@@ -171,6 +170,7 @@ final class SegmentFile {
 
   private int crcOfEntry(int bodyOffset, int end) {
     var crc = new CRC32C();
+    // The checksum also covers the size, as a varint.
     for (int rest = end - bodyOffset; ; rest >>>= 7) {
       if (rest < 0x80) {
         crc.update(rest);

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Applies changes to the kernel's network settings, and collects the differences that they fix and
- * their errors. A failed change does not keep the others from being tried.
+ * Applies changes to the kernel's network settings, and collects the differences from the desired
+ * state that they fix, and their errors. A failed change does not keep the others from being tried.
  */
 final class Repairs {
   /** How the error begins if a container has just stopped, which is not a failure. */
@@ -31,7 +31,6 @@ final class Repairs {
     applyRoutine(description, change);
   }
 
-  /** Records a difference that the caller fixes itself. */
   void recordDifference(String description) {
     differences.add(description);
   }
@@ -85,7 +84,7 @@ final class Repairs {
       return obsolete;
     }
     Set<List<?>> replaced = missing.stream().map(TableEntry::key).collect(Collectors.toSet());
-    obsolete.removeIf(each -> replaced.contains(each.key()));
+    obsolete.removeIf(each -> replaced.contains(each.key())); // adding overwrites these
     repair(
         description + " (" + (missing.size() + obsolete.size()) + ")",
         () -> {

@@ -26,14 +26,13 @@ public final class InnerResolvers implements Closeable {
   private final Semaphore forwardPermits = new Semaphore(MAX_FORWARDED_QUERIES, true);
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
-  /** The PIDs of the containers whose redirect rules are about to be written for the first time. */
+  /** The PIDs of new resolvers' containers, whose sockets may still bypass the redirect. */
   private final Set<Long> newlyOpened = new HashSet<>();
 
   /**
-   * Starts the missing resolvers, and returns their nftables rules by container PID. A container
-   * whose resolver fails to start gets no rules, and keeps querying the Docker Engine's resolver.
-   *
-   * @param hostAddresses the host's addresses at which the node's name server listens
+   * Starts the missing resolvers, and returns the nftables rules that redirect queries to them, by
+   * container PID. A container whose resolver fails to start gets no rules, and keeps querying the
+   * Docker Engine's resolver. The node's own name server listens at {@code hostAddresses}.
    */
   public Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> hostAddresses) {

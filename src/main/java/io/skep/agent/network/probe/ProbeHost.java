@@ -48,7 +48,7 @@ final class ProbeHost implements AutoCloseable {
   /** The host's uplink address, for masquerading. */
   private static final String UPLINK_ADDRESS = "192.175.48.79";
 
-  /** Imitates the nftables chains of Skep's routing mesh that run before and after a firewall. */
+  /** Imitates the routing mesh's nftables chains around a firewall. Capitals are placeholders. */
   private static final String NFT_TABLE =
       """
       table inet skep {
@@ -76,13 +76,13 @@ final class ProbeHost implements AutoCloseable {
           new Sysctl("/proc/sys/net/ipv4/ip_forward", "1"),
           new Sysctl(HostIpv6.sysctlPath("all", "forwarding"), "1"));
 
-  /** The routing table for replies to clients that came in through another node. */
+  /** The routing table for replies to routing mesh clients that came in through another node. */
   private static final int REPLY_TABLE = 100;
 
   private final List<FirewallProbe> probes;
   private final ProbeNamespace host = new ProbeNamespace();
 
-  /** The namespace behind each device; by address for the two containers of an overlay network. */
+  /** The namespace behind each device, by device name; on an overlay bridge, by address. */
   private final Map<String, ProbeNamespace> peers = new LinkedHashMap<>();
 
   private int attempts;
@@ -124,6 +124,7 @@ final class ProbeHost implements AutoCloseable {
         }
         if (probe.kind() == TrafficKind.MASQUERADED) {
           addAddress(kernel, probe.to().device(), UPLINK_ADDRESS);
+          // Drop replies to the container's own address, so that only masquerading passes.
           try (Netlink peer = namespaceOf(probe.to()).netlink()) {
             Address containerAddress = Address.of(probe.from().address());
             peer.change(

@@ -30,7 +30,7 @@ public final class StandIn {
 
   public static final Path DNS_RECORDS_FILE = Path.of("/run/skep-names.json");
 
-  /** The system property that says that the daemon's release writes a {@link StandInState}. */
+  /** Tells the stand-in that the daemon is new enough to write a {@link StandInState}. */
   public static final String WATCHES_PROPERTY = "standin.watches";
 
   /** Must not change: daemons of other releases start and find the stand-in by this name. */
@@ -39,14 +39,14 @@ public final class StandIn {
   private static final Path PID_FILE = Path.of("/run/skep-names.pid");
   private static final long EXIT_TIMEOUT_SECONDS = 3;
 
-  /** After writing a file, waits this many times as long as that took before rewriting it. */
+  /** After a write, the next one waits this many times as long as that write took. */
   private static final int THROTTLE_FACTOR = 20;
 
   /** Waits until the daemon's end of the pipe closes. Older releases need the PID file. */
   private static final String WAIT_SCRIPT =
       "cat >/dev/null; echo $$ > " + PID_FILE + "; exec \"$@\"";
 
-  /** Static, because a node's networks are restarted within the process when its role changes. */
+  /** Static, because the node's networking restarts in this process on a promotion or demotion. */
   private static @Nullable Process waitingShell;
 
   /** The name servers that keep answering in this process during a change of role. */
@@ -67,7 +67,7 @@ public final class StandIn {
     writeProcesses();
   }
 
-  /** Sets where the stand-in will answer other nodes' probes. An empty address means any. */
+  /** Sets where the stand-in answers other nodes' liveness probes. An empty address means any. */
   public synchronized void setProbeAddress(String address, int overlayPort) {
     if (vxlanPort != overlayPort || !probeAddress.equals(address)) {
       vxlanPort = overlayPort;
@@ -93,7 +93,7 @@ public final class StandIn {
     }
   }
 
-  /** Saves the network state from which the stand-in maintains the packet rules; throttled. */
+  /** Saves the network state from which the stand-in maintains the nftables rules; throttled. */
   public synchronized void saveState(Supplier<StandInState> current) {
     long now = System.nanoTime();
     if (disabled || (savedState != null && now - nextStateNanos <= 0)) {
@@ -193,7 +193,7 @@ public final class StandIn {
         LOG.debug("the stand-in {} has not ended yet", process.pid(), e);
       }
     }
-    ProbeResponder.removeTable();
+    ProbeResponder.removeTable(); // the nftables table that a killed stand-in leaves behind
   }
 
   /** Whether a process is the stand-in of an earlier daemon in the same network namespace. */

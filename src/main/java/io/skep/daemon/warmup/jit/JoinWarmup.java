@@ -45,9 +45,8 @@ public final class JoinWarmup implements AutoCloseable {
   }
 
   /**
-   * Runs in the background for a few seconds. It only reads from the Docker Engine and the kernel.
-   *
-   * @param isOutsideSwarm false once the daemon enters a swarm, which then needs the CPU
+   * Runs in the background for a few seconds, and only reads from the Docker Engine and the kernel.
+   * Stops early once the daemon enters a swarm, which then needs the CPU.
    */
   public static JoinWarmup start(
       Engine taskEngine,

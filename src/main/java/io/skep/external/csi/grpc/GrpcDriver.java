@@ -17,7 +17,8 @@ import java.util.Set;
 
 /**
  * A gRPC client for a CSI driver on a unix socket. Capabilities are queried for each operation,
- * because they may change. The constants and field numbers are from csi.proto.
+ * because they may change. The constants and protobuf field numbers are from csi.proto. A status
+ * code that is passed to {@code call} counts as success.
  */
 public final class GrpcDriver implements VolumeDriver {
   private static final long CONTROLLER_SERVICE = 1;
@@ -39,6 +40,7 @@ public final class GrpcDriver implements VolumeDriver {
     return new GrpcDriver(location, deadlineNanos);
   }
 
+  /** Throws if ProbeResponse.ready is present and false. */
   private void requireReady() {
     if (channel
         .call("Identity/Probe", EMPTY)

@@ -11,14 +11,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a node, as reported by its agent.
+ * The description of a node, as reported by its agent. {@code release} is that of its Skep daemon,
+ * and {@code routes} are the subnets that its host and Docker engine use; both may be missing.
  *
  * @param dataPathAddress the IP address for container traffic; null if it is the node's address
- * @param tunnelKey the node's public WireGuard key, in base64; null if the node cannot take part in
- *     encrypted networks
- * @param release the release of the node's Skep daemon; null if not reported
- * @param routes the subnets that the node's host and Docker engine use; empty if not reported
- * @param csiInfo the node's CSI drivers for cluster volumes
+ * @param tunnelKey its public WireGuard key, in base64; null if it cannot join encrypted networks
  * @param dataPathMtu the MTU of the interface for container traffic; null unless below the default
  */
 @DockerJson

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * Pins each service that starts mounting a volume or host path to the node that has it, with the
  * {@link DataHosts} label. Under Compose all services see the same files, so services that share
  * storage (a group) get the same node. A service that replaces a Compose project's containers (a
- * takeover) stays on their host, which may have the only copy of its image.
+ * takeover) stays on their host, which may have the only copy of its image. A step is a
+ * deployment's change to one service. Most problems are mere warnings for Swarm's stack files.
  */
 record DataPlacement(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
@@ -35,7 +36,6 @@ record DataPlacement(
       "name the node with the label %s, or set %s=freely if any will do"
           .formatted(DataHosts.LABEL, DataPolicy.LABEL);
 
-  /** Returns the steps with the label added where it is needed. */
   List<ServiceStep> place(List<ServiceStep> steps) {
     Map<String, NodeId> hosts = new HashMap<>();
     for (List<ServiceStep> group : locations().groups(steps)) {
@@ -56,11 +56,11 @@ record DataPlacement(
         .toList();
   }
 
-  /** Returns the node for the group's services to place; empty if none is needed or none fits. */
+  /** Returns the node for {@code toPlace}, a part of the group; empty if none is needed or fits. */
   private Optional<NodeId> chooseHost(List<ServiceStep> group, List<ServiceStep> toPlace) {
     String subject = toPlace.stream().map(ServiceStep::name).collect(Collectors.joining(", "));
     Set<NodeId> eligible = locations().eligibleNodes(group);
-    Set<NodeId> fixed = union(group.stream().map(this::fixedNodes));
+    Set<NodeId> fixed = union(group.stream().map(this::fixedNodes)); // where the group already is
     Set<NodeId> candidates = new TreeSet<>(fixed.isEmpty() ? eligible : fixed);
     List<Storage> storage =
         toPlace.stream()
@@ -75,7 +75,7 @@ record DataPlacement(
     Set<NodeId> composeNodes =
         union(
             toPlace.stream()
-                .filter(step -> step.from() == null)
+                .filter(step -> step.from() == null) // new services
                 .map(step -> ComposeProject.nodesOf(project.replacedBy(step))));
     found.forEach(each -> candidates.retainAll(locations().nodesWith(each)));
     if (composeNodes.size() == 1 && !hasHostLabel(toPlace)) {
@@ -185,7 +185,7 @@ record DataPlacement(
                 || !composeNodes.isEmpty()
                 || locations().hasComposeVolume(found))
             && !isIntended
-            && Collections.disjoint(allowed, nodes.inventories().unsupported()),
+            && Collections.disjoint(allowed, nodes.inventories().unsupported()), // too old to query
         subject,
         "%s, and it %s %s; its data must be on one node that its constraints allow; name that with the label %s, or label it %s=freely to start without them"
             .formatted(
@@ -215,7 +215,7 @@ record DataPlacement(
     }
   }
 
-  /** Picks a node deterministically, preferring the one on which Compose would run. */
+  /** Picks deterministically, preferring an active node, then the one where Compose would run. */
   private Optional<NodeId> preferred(Set<NodeId> candidates, String subject) {
     Set<NodeId> withFiles = nodes.inventories().nodesWith(checks.origin().directory());
     return candidates.stream()
@@ -232,7 +232,7 @@ record DataPlacement(
   private ServiceStep pinTo(ServiceStep step, NodeId host) {
     ServiceSpec spec = checks.spec(step);
     int eligible = nodes.eligible(spec).size();
-    if (!nodes.view().supports(Feature.DATA_HOSTS)) {
+    if (!nodes.view().supports(Feature.DATA_HOSTS)) { // an upgrade of the swarm is unfinished
       if (eligible > 1) {
         findings.refuseOrWarn(
             checks.usesComposeFormat()
@@ -275,7 +275,7 @@ record DataPlacement(
         && !isSpread(List.of(step));
   }
 
-  /** Returns the nodes that have the service's volumes (its homes), or else those of its label. */
+  /** Returns the nodes that have the service's volumes ("homes"), else those in its label. */
   private Set<NodeId> fixedNodes(ServiceStep step) {
     ServiceSpec spec = checks.spec(step);
     Set<NodeId> homes =
@@ -294,7 +294,7 @@ record DataPlacement(
         : homes;
   }
 
-  /** Whether a removed service returns to its volumes, and any extra slots must join them. */
+  /** Whether a re-created service must be pinned, so that new replicas join its old volumes. */
   private boolean isRecreated(ServiceStep step, List<ServiceStep> group) {
     return step.action() == ServiceStep.Action.CREATE
         && checks.usesComposeFormat()

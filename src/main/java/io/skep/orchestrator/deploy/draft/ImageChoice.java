@@ -15,8 +15,10 @@ import java.util.Optional;
 
 /**
  * Decides how one service gets its image. A "pinned" image is named by its ID, and copied between
- * nodes without a registry. A {@link Build} is an image on a node, a "verdict" is a registry's
- * answer to a pull, and the "hints" come from the deploying client. The first match applies:
+ * nodes without a registry, which needs {@link ImageAccess#PIN}. A {@link Build} is an image on a
+ * node, a "verdict" is a registry's answer to a pull, and the "hints" come from the deploying
+ * client. A service {@code keepsImage} if its pull policy ignores a moved tag; the user {@code
+ * wantsLatest} if all tags are to be resolved again. The first match applies:
  *
  * <ol>
  *   <li>An image that was built for the stack is pinned, whatever a registry has.
@@ -146,6 +148,7 @@ final class ImageChoice {
     return pin.or(image::currentPin);
   }
 
+  /** Pins the build; the current pin stays if the build is older, only pulled or rolled back. */
   private Pin choosePin(Build build, DraftFindings findings, String reason) {
     Pin currentPin = image.currentPin().orElse(null);
     String host = image.nodes.name(build.node());
@@ -213,9 +216,9 @@ final class ImageChoice {
   }
 
   /**
-   * Whether the deployment succeeded, and the image has not been built or tagged again since the
-   * service stopped using it. Failed deployments do not count, because people then fix the files
-   * and want the same build.
+   * Whether the build was rolled back: its deployment succeeded, and it has not been built or
+   * tagged again since the service stopped using it. Failed deployments do not count, because
+   * people then fix the files and want the same build.
    */
   private boolean wasRolledBack(Deployment deployment, Build build) {
     return deployment.state() == DeploymentState.SUCCEEDED
