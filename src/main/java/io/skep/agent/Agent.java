@@ -48,8 +48,7 @@ import org.slf4j.LoggerFactory;
  * The actor that runs a node's tasks for the leader. It has one {@code TaskController} per task,
  * reports task states until the managers have stored them, and sends heartbeats with the node's
  * conditions (problems). On {@link DispatcherChanged} it registers with the dispatcher, the
- * leader's side of the session. While no manager responds, the tasks keep running. The fence
- * rejects assignments of an older Raft term; those that are out of order are ignored too.
+ * leader's side of the session. While no manager responds, the tasks keep running.
  */
 public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -67,9 +66,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private static final String UNREADABLE_LOG_FORMAT =
       "cannot read a stored task, its file was renamed: {}";
 
-  /**
-   * Assignments are requested again at this multiple of the describe interval, in case of a loss.
-   */
+  /** Assignments are requested again at this multiple of the describe interval, in case of loss. */
   private static final int REFRESH_MULTIPLIER = 6;
 
   private final NodeId node;
@@ -80,15 +77,15 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   private final DispatcherSession session;
   private final TaskSteps steps;
   private final TaskControllers tasks;
-  private final AssignmentFence fence;
+  private final AssignmentFence fence; // rejects messages of an outdated leader
   private final ContainerNetworks networks;
   private final UsageSampler usage;
-  private final ProcessWatch processes;
+  private final ProcessWatch processes; // notices exits while the engine is down
   private final NodeVolumes volumes;
   private final LeaderRequestRouter requestRouter;
   private final List<ActorRef<Done>> leaveRequesters = new ArrayList<>();
   private final OwnConditions conditions;
-  private final LastDescription storedDescription;
+  private final LastDescription storedDescription; // to register with while the engine is down
 
   private Agent(ActorContext<AgentMessage> context, AgentParts parts, TaskStore store) {
     super(context);
@@ -254,7 +251,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private void apply(Assignments assignments) {
-    if (!session.accept(assignments)) {
+    if (!session.accept(assignments)) { // false if they are out of order
       LOG.info(
           "ignored outdated assignments: term {}, number {}",
           assignments.term(),
@@ -267,7 +264,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     if (!assignments.tasks().isEmpty()) {
       monitor.tell(new EngineMonitor.CheckSoon());
     }
-    if (assignments.complete()) {
+    if (assignments.complete()) { // the full list of the node's tasks
       networks.setLeaderConnected(true);
       Set<TaskId> assignedIds = new HashSet<>();
       assignments.tasks().forEach(task -> assignedIds.add(task.id()));
@@ -416,7 +413,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       case HEARTBEAT -> session.heartbeat(clock.instant(), conditions.all(), isAlive());
       case CHECK_HOST -> {
         conditions.checkHost();
-        fence.storeLogPosition();
+        fence.storeLogPosition(); // the leader's, to detect one that has lost events
       }
       case ENGINE_GRACE_EXPIRED -> conditions.endEngineGrace();
       case FLUSH_REPORTS -> session.flushReports();

@@ -130,7 +130,7 @@ public final class Main {
     usage
         .sectionMap()
         .put(UsageMessageSpec.SECTION_KEY_PARAMETER_LIST, _ -> CommandList.helpSection());
-    // In skep at, the arguments after the point in time belong to another command.
+    // "skep at TIME COMMAND..." runs another command, so stop parsing options at TIME.
     Optional.ofNullable(skep.getSubcommands().get("at"))
         .ifPresent(at -> at.setStopAtPositional(true));
     return skep.setDefaultValueProvider(main::globalOptionValue)

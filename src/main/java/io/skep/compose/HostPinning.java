@@ -22,6 +22,7 @@ final class HostPinning {
 
   private final Project project;
   private final Value services; // the "services" node of the Compose file
+  // By service key, the services that must share its node; absent if it needs no pinning.
   private final Map<String, Set<String>> groups = new HashMap<>();
 
   HostPinning(Project project, Networks networks) {
@@ -50,6 +51,7 @@ final class HostPinning {
   List<String> constraints(Value service) {
     List<String> all = new ArrayList<>(declaredConstraints(service.key()).toList());
     Set<String> group = groups.get(service.key());
+    // Warn that Traefik's Docker provider sees only the containers of its own node.
     if (project.isCompose()
         && project.deployed().swarm().hosts().size() > 1
         && group == null
@@ -87,7 +89,7 @@ final class HostPinning {
     return constraint.matches("\\s*node\\.(id|hostname)\\s*==.*");
   }
 
-  /** Picks the host that a label names, else the group's current one, because its data is there. */
+  /** Prefers the host that a label names, then the group's current one, which has its data. */
   private Optional<String> chooseHost(Set<String> group) {
     SwarmFacts swarm = project.deployed().swarm();
     List<String> names = group.stream().map(project::serviceName).toList();

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the top-level networks of a Compose file into requests to create overlay networks. */
+/**
+ * Converts the top-level networks of a Compose or stack file into requests for overlay networks. A
+ * {@link Value} is a node of the file; {@code refuse} records an error with the expected value.
+ */
 final class NetworkDeclarations {
   private static final String BRIDGE_OPTION_PREFIX = "com.docker.network.bridge.";
 

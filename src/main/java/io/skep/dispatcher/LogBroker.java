@@ -38,19 +38,15 @@ public final class LogBroker implements TaskLogs {
   private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeId self;
-  private final TaskLogs local;
-  private final LiveView live;
+  private final TaskLogs local; // reads the logs of this node
+  private final LiveView live; // the current state of the swarm
   private final ActorSystem<?> system;
   private final ActorRef<SessionServer.Message> sessionServer;
   private final IdSource ids;
-  private final Executor blockingExecutor;
-  private final Duration timeout;
+  private final Executor blockingExecutor; // runs what blocks on slow clients
+  private final Duration timeout; // how long a node may take to start sending
   private final Map<String, LogRequest> requests = new ConcurrentHashMap<>();
 
-  /**
-   * {@code local} reads the logs of this node, {@code blockingExecutor} runs what blocks on slow
-   * clients, and {@code timeout} is how long a node may take to start sending.
-   */
   public LogBroker(
       NodeId self,
       TaskLogs local,
@@ -72,7 +68,7 @@ public final class LogBroker implements TaskLogs {
 
   @Override
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
-    // Successive tasks may reuse one container.
+    // Successive tasks may reuse a container: read this task's time range under the last task's ID.
     LogWindow window = LogWindow.of(live.current(), task, options);
     return read(window.containerOwner(), window.options(), sink);
   }

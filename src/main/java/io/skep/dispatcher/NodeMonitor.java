@@ -55,7 +55,7 @@ final class NodeMonitor {
   private final FailureDetector failureDetector;
   private final ConditionDebouncer debouncer;
   private final Set<NodeId> leaving = new HashSet<>();
-  private final Set<NodeId> stopping = new HashSet<>();
+  private final Set<NodeId> stopping = new HashSet<>(); // their Skep daemons are shutting down
 
   record SentCommand(NodeId node, NodeCommand command) {}
 
@@ -75,10 +75,7 @@ final class NodeMonitor {
     this.failureDetector = new FailureDetector(settings, nanoTime.getAsLong());
   }
 
-  /**
-   * Gives the nodes that were up under the previous leader time to register. Nodes that are down
-   * stay down until they register.
-   */
+  /** Gives nodes that were up under the last leader time to register; down nodes stay down. */
   void takeOver(SwarmView view) {
     view.nodes()
         .forEach(
@@ -111,7 +108,7 @@ final class NodeMonitor {
     stopping.remove(node);
   }
 
-  /** A registration clears a pending stop or leave; a node that still leaves reports it again. */
+  /** A registration clears a pending stop or leave; a node that is still leaving says so again. */
   void onRegistered(SwarmView view, NodeId node, NodeDescription description) {
     leaving.remove(node);
     stopping.remove(node);
@@ -134,7 +131,7 @@ final class NodeMonitor {
     if (known == null || known.isReady() || leaving.contains(node)) {
       return;
     }
-    // Only a node that was down is held back. Any other still has its tasks, and would lose them.
+    // Only a down node is held back. Any other node still has its tasks, and would lose them.
     Duration hold = known.isDown() ? failureDetector.remainingHold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
       failureDetector.endHold(node);
@@ -188,7 +185,7 @@ final class NodeMonitor {
     }
   }
 
-  /** Handles a Skep daemon that stops and will return: its tasks keep running; it gets no more. */
+  /** Handles a daemon that stops and will return. Its tasks keep running; it gets no new ones. */
   void onStopping(SwarmView view, NodeId node) {
     if (!leaving.contains(node) && stopping.add(node)) {
       failureDetector.recordStopping(node, nanoTime.getAsLong());
@@ -228,6 +225,7 @@ final class NodeMonitor {
 
   /** Records which nodes have become silent, have lost only their daemon, or are down. */
   void check(SwarmView view, LifeSigns signs) {
+    // Heartbeats are less frequent in a large swarm.
     failureDetector.setHeartbeatPace(Frame.Pace.forNodeCount(view.nodes().size()));
     Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
     LifeSigns adjusted =

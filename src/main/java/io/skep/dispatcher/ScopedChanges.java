@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 
 /**
  * Splits a change of the network state into one update per node, with only what that node needs
- * according to {@link NetworkScopes}; in a "large" swarm, that is not all peers and networks. It
- * compares a changed object once for each node that needs it, and a network's other objects only
- * for a node that enters or leaves that network (gets its first or loses its last task there).
+ * according to {@link NetworkScopes}; in a "large" swarm, that is not all peers and networks. First
+ * marks, per node, the objects that may have changed ("dirty"), then compares only those. All
+ * objects of a network are marked only for a node that enters or leaves that network (gets its
+ * first or loses its last task there). An "endpoint" is a service or a task.
  */
 final class ScopedChanges {
   private final NetworkScopes before;
@@ -35,7 +36,7 @@ final class ScopedChanges {
   /** Per node, the IDs of the peer nodes that may have changed for it. */
   private final Map<String, Set<String>> dirtyPeers = new HashMap<>();
 
-  /** The nodes that all other nodes have started or stopped needing. */
+  /** The nodes that all other nodes have started or stopped needing ("known to all"). */
   private final Set<String> visibilityChanged = new HashSet<>();
 
   /** The (node, network) pairs in which the node has entered or left the network. */
@@ -105,7 +106,7 @@ final class ScopedChanges {
 
   private void markEndpoint(String id) {
     markWhereNeeded(id);
-    if (before.isPublished(id) != after.isPublished(id)) {
+    if (before.isPublished(id) != after.isPublished(id)) { // whether it has published ports
       after.tasksOf(id).forEach(this::markWhereNeeded);
     }
     before.task(id).ifPresent(task -> markNetworks(task, before, after));
@@ -131,11 +132,11 @@ final class ScopedChanges {
   }
 
   private Set<String> dirtyPeersOf(String node) {
-    dirtyEndpointsOf(node);
+    dirtyEndpointsOf(node); // creates the entry that makes updates() visit the node
     return dirtyPeers.computeIfAbsent(node, key -> new HashSet<>());
   }
 
-  /** Marks the contents of each network that the task's node has entered or left. */
+  /** Marks the contents of networks that the task's node is in on only one side of the change. */
   private void markNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
     for (String network : task.addresses().keySet()) {
       if (!other.isIn(task.node(), network)

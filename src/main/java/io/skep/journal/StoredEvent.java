@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A committed event with its index in the log.
  *
- * <p>The payload is decrypted and deserialized when it is first requested. History retention may
- * have erased the payload and left only its SHA-256.
+ * <p>The payload is decrypted and deserialized when it is first requested. The event is "emptied"
+ * if history retention has erased the payload and left only its SHA-256.
  */
 public final class StoredEvent {
   private final long index;
@@ -26,7 +26,7 @@ public final class StoredEvent {
   private final Supplier<byte[]> bytes;
   private final Function<StoredEvent, Object> decoder;
   private final byte @Nullable [] removedDigest;
-  private final EventPlace place; // relative to the archived part of the log
+  private final EventPlace place; // whether it lies in the archived range of the log
   private volatile @Nullable Object payload;
 
   /** {@code bytes} decrypts the serialized payload at each call; {@code decoder} parses it. */
@@ -146,7 +146,7 @@ public final class StoredEvent {
     return term;
   }
 
-  /** When the event was written, by the writer's clock, in milliseconds. */
+  /** When the event was written, by the writer's clock, with millisecond precision. */
   public Instant writtenAt() {
     return writtenAt;
   }
@@ -186,11 +186,7 @@ public final class StoredEvent {
     return cached == null ? Sha256.of(bytes()) : cached.clone();
   }
 
-  /**
-   * The serialized payload, decrypted at each call.
-   *
-   * @throws EventUnreadableException if it is erased or corrupt, or the key is wrong
-   */
+  /** Decrypts the serialized payload. Throws if it is erased or corrupt, or the key is wrong. */
   public byte[] bytes() {
     return bytes.get();
   }

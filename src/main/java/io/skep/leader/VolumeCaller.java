@@ -48,7 +48,7 @@ final class VolumeCaller {
 
   private record CallFinished(VolumeCall call, VolumeLoop.Result result) implements Message {}
 
-  private final Term term;
+  private final Term term; // the leader's context for its current Raft term
   private final VolumeDrivers drivers;
   private final AgentQuestions agents;
   private final Supplier<CompletionStage<OptionalLong>> confirmLeadership;
@@ -136,7 +136,7 @@ final class VolumeCaller {
 
   private VolumeLoop.Result execute(SwarmView view, VolumeCall call, long deadline) {
     DriverRequest request = DriverRequest.of(view, call, term.decrypter());
-    NodeId node = call.asked(); // whose driver is called; null for the leader's
+    NodeId node = call.asked(); // the node whose driver is called; null for the leader's
     Optional<VolumeEvent> outcome =
         node != null
             ? join(agents.ask(node, request.nodeRequest(), REPLY_TIMEOUT)).flatMap(request::outcome)
@@ -146,7 +146,7 @@ final class VolumeCaller {
     if (outcome.isEmpty()) {
       return VolumeLoop.Result.UNKNOWN;
     }
-    long cause =
+    long cause = // the log index of the volume's last event
         Optional.ofNullable(term.view().current().shared().volumes().all().get(call.volume()))
             .map(Versioned::index)
             .orElse(request.version());

@@ -8,14 +8,14 @@ import java.util.function.BooleanSupplier;
 /**
  * The order of the steps of {@code skep migrate}, which moves a host from Docker Swarm ("DOCKER")
  * to Skep. To allow resuming, each step is repeatable, and {@code RECORD_} steps store the {@link
- * Stage}.
+ * Stage}. The "first manager" is the one that runs {@code skep migrate start}.
  */
 public final class MigrationSteps {
   private MigrationSteps() {}
 
   /** The steps of {@code skep migrate start}, in their order. */
   public enum StartStep {
-    AWAIT_HOSTS,
+    AWAIT_HOSTS, // until the other hosts run "skep migrate join"
     RECORD_PAUSING,
     PAUSE_DOCKER,
     RECORD_STOPPING,
@@ -23,7 +23,7 @@ public final class MigrationSteps {
     RECORD_LEAVING,
     LEAVE_DOCKER,
     CREATE_SWARM,
-    CREATE_OBJECTS,
+    CREATE_OBJECTS, // Docker Swarm's services, networks, secrets and so on, in Skep
     /** Replaces {@link #CREATE_OBJECTS} on a rerun, so that objects removed since stay removed. */
     LABEL_NODES,
     RECORD_MOVED,
@@ -32,7 +32,7 @@ public final class MigrationSteps {
 
   /** The steps of {@code skep migrate join}, in their order. */
   public enum Join {
-    AWAIT_MANAGER,
+    AWAIT_MANAGER, // until the first manager runs Skep
     RECORD_LEAVING,
     LEAVE_DOCKER,
     JOIN_SKEP,
@@ -45,8 +45,7 @@ public final class MigrationSteps {
 
     /** Restores the availability that Docker Swarm's nodes had before they were paused. */
     ACTIVATE_DOCKER,
-    /** Fails if a file is missing that a later step needs. */
-    CHECK_FILES,
+    CHECK_FILES, // fails if a file is missing that a later step needs
     /** Saves the host on which each service replica has its volumes, which only Skep knows. */
     SAVE_DATA_HOSTS,
     AWAIT_TURN, // the first manager must leave before the others
@@ -54,8 +53,7 @@ public final class MigrationSteps {
     LEAVE_SKEP,
     RESUME_DOCKER,
     RESTART_TASKS,
-    ATTACH_CONTAINERS,
-    /** Deletes the stored stage and the other migration files. */
+    ATTACH_CONTAINERS, // reconnects standalone containers to their overlay networks
     CLEAN_UP
   }
 
@@ -66,7 +64,7 @@ public final class MigrationSteps {
       case PAUSING -> from(StartStep.PAUSE_DOCKER);
       case STOPPING -> from(StartStep.STOP_TASKS);
       case LEAVING -> from(StartStep.LEAVE_DOCKER);
-      case MOVED ->
+      case MOVED -> // the host is in Skep, and the command is run again
           List.of(
               StartStep.LEAVE_DOCKER,
               StartStep.CREATE_SWARM,
@@ -92,16 +90,12 @@ public final class MigrationSteps {
     };
   }
 
-  /** Whether going back from this stage stops tasks or leaves Skep, and has not begun yet. */
+  /** Whether a return to Docker Swarm would stop tasks or leave Skep, and has not begun yet. */
   public static boolean needsConsentToReturn(Stage stage) {
     return stage == Stage.STOPPING || stage == Stage.LEAVING || stage == Stage.MOVED;
   }
 
-  /**
-   * Returns a host's remaining steps for the return to Docker Swarm. The first manager is the one
-   * that ran {@code skep migrate start}. {@code isInSkep} is called only in stages where it can
-   * hold.
-   */
+  /** Returns the remaining return steps. Calls {@code isInSkep} only if the host may be in Skep. */
   public static List<ReturnStep> returnSteps(
       Stage stage, boolean isFirstManager, BooleanSupplier isInSkep) {
     return switch (stage) {

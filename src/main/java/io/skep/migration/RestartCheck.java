@@ -42,7 +42,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
     return rolloutProblem().or(() -> endedTaskProblem(slots)).or(() -> placementProblem(slots));
   }
 
-  /** Refuses ended tasks that would run again, where scaling down cannot leave them out. */
+  /** Refuses ended tasks that would run again, unless fewer replicas would leave them out. */
   private Optional<String> endedTaskProblem(SlotHosts slots) {
     boolean hasEndedOnANode =
         service.spec().isGlobal()
@@ -64,7 +64,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
         : Optional.empty();
   }
 
-  /** Docker Swarm counts attempts in memory, so it would rerun such a task if it returned. */
+  /** Docker Swarm counts restart attempts in memory, so a return to it would rerun such a task. */
   private boolean hasExhaustedAttempts(Inventory.Node node) {
     RestartPolicy policy = RestartPolicy.of(service.spec().taskTemplate());
     return policy.attemptLimit() > 0
@@ -87,7 +87,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
             .filter(node -> !node.down())
             .toList();
     List<Inventory.Node> eligible = eligibleNodes().toList();
-    // Under the data policy Freely, tasks may start elsewhere without their data.
+    // With the data policy MoveFreely, tasks may start elsewhere without their data.
     boolean isTiedToNodes =
         service.spec().isGlobal()
             || (!slots.localDataMounts().isEmpty()

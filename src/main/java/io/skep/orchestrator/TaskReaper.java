@@ -100,6 +100,7 @@ public final class TaskReaper implements Planner<ServiceId> {
                   runs.computeIfAbsent(task.task().revision(), run -> new ArrayList<>()).add(task));
       runs.forEach(
           (run, tasks) -> {
+            // Old runs keep no task; other past runs keep one if the swarm has too many.
             int keepCount =
                 run < oldestKeptRun ? 0 : run < currentRun && overTaskLimit ? 1 : tasks.size();
             tasks.subList(0, tasks.size() - keepCount).stream()
@@ -117,6 +118,7 @@ public final class TaskReaper implements Planner<ServiceId> {
     return kept;
   }
 
+  /** "Wanted" means that the desired state is still to run. */
   private static boolean isFinished(SlotTask task) {
     return (task.hasEnded() && !task.isWanted()) || task.willNeverRun();
   }

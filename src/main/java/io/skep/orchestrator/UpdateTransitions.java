@@ -78,7 +78,7 @@ record UpdateTransitions(
         : new SetUpdateStatus(revision, next);
   }
 
-  /** Completes the update after the monitor period. All slots must be up to date or timed out. */
+  /** Completes the update after the monitor period. Each replica must be updated or timed out. */
   void complete(List<SlotTask> tasksOfUpdate) {
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     // If the clock was set back, the service's updatedAt is in the future and must delay nothing.
@@ -114,6 +114,7 @@ record UpdateTransitions(
     addCommand(new SetUpdateStatus(context.service().revision(), next), causeIndex);
   }
 
+  /** Plans a command; {@code causeIndex} is the log index of the event that caused it. */
   private void addCommand(ServiceCommand command, long causeIndex) {
     context.plan().add(new PlannedCommand.ToService(context.id(), command, causeIndex));
   }

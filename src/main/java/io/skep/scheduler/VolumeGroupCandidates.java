@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which cluster volumes a task may get for a mount that names a volume group. A volume
- * remembers the slots that have used it (its {@link Keeper}s), and such a slot gets no other.
+ * remembers the slots (replicas) that have used it, as {@link Keeper}s with their mount paths
+ * (targets). Such a slot gets that volume again, and no other.
  */
 final class VolumeGroupCandidates {
   private VolumeGroupCandidates() {}
@@ -38,6 +39,7 @@ final class VolumeGroupCandidates {
     Set<String> targets =
         ClusterMount.of(task.spec()).stream().map(ClusterMount::target).collect(Collectors.toSet());
     List<VolumeId> remaining = all.stream().filter(id -> !taken.contains(id)).toList();
+    // The slot's volume at this target, or else at a target that the task no longer mounts.
     Optional<VolumeId> own =
         firstKeptBy(view, remaining, each -> each.equals(self))
             .or(
@@ -79,7 +81,7 @@ final class VolumeGroupCandidates {
         : 2;
   }
 
-  /** Whether the task would block a slot that may return to the volume. */
+  /** Whether the task would block another slot that may return to the volume. */
   private static boolean isReserved(SwarmView view, Volume volume, Task task, ClusterMount mount) {
     // true: assume that the returning slot writes
     return !volume.mode().allowsTogether(mount.writes(), true)
@@ -95,7 +97,7 @@ final class VolumeGroupCandidates {
     if (!id.equals(task.serviceId())) {
       return true;
     }
-    if (keeper.slotNumber().isEmpty()) {
+    if (keeper.slotNumber().isEmpty()) { // a global service: the slot is a node ID
       return view.node(new NodeId(keeper.slot())).isPresent();
     }
     long slot = keeper.slotNumber().orElseThrow();

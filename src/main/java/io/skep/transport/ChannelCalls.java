@@ -113,7 +113,7 @@ final class ChannelCalls {
     return opened;
   }
 
-  /** Sends a request on a dedicated channel; returns its TCP socket and a key from TLS. Blocks. */
+  /** Sends a GET on a new channel; returns the raw socket and a key exported from TLS. Blocks. */
   KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {

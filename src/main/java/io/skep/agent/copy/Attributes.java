@@ -27,10 +27,7 @@ record Attributes(
   private static final List<String> COPIED_PREFIXES =
       List.of("user.", "trusted.", "security.", ACL_PREFIX);
 
-  /**
-   * Attributes that are not copied, because each host's own kernel sets them. XFS lists each ACL a
-   * second time in its raw form, as {@code trusted.SGI_ACL_*}.
-   */
+  /** Not copied: each host's kernel sets them. SGI_ACL_* is the raw duplicate of an ACL on XFS. */
   private static final Set<String> HOST_SPECIFIC =
       Set.of(
           "security.selinux",
@@ -77,7 +74,7 @@ record Attributes(
    */
   private static int modeFromAcl(int mode, byte[] acl) {
     int result = mode;
-    for (int offset = 4; offset + 8 <= acl.length; offset += 8) {
+    for (int offset = 4; offset + 8 <= acl.length; offset += 8) { // header, then 8 per entry
       int shift =
           switch (acl[offset]) {
             case 0x01 -> 6; // ACL_USER_OBJ
@@ -119,9 +116,7 @@ record Attributes(
       remaining -= value.length;
       extended.put(name, HexFormat.of().formatHex(value));
     }
-    extended
-        .keySet()
-        .removeAll(HOST_SPECIFIC); // A sender of release 0.4 includes the raw ACLs of XFS.
+    extended.keySet().removeAll(HOST_SPECIFIC); // Skep 0.4 also sends XFS's raw ACLs.
     return new Attributes(mode, user, group, accessed, modified, extended);
   }
 

@@ -23,8 +23,8 @@ final class TreeManifest implements TreeWalk.Visitor {
   }
 
   /**
-   * Writes the listing, and refills {@code pool} with an extra hard link to each large or
-   * hard-linked file, named by its pool ID, from which the receiver can give it new names.
+   * Writes the listing. Refills the directory {@code pool} with an extra hard link to each large or
+   * hard-linked file, named by its inode number (pool ID), so that the file can get new names.
    */
   static void write(Directory root, Directory pool, Path scratchDir, DataOutputStream out)
       throws IOException {

@@ -33,7 +33,7 @@ final class GatewayMasks {
   /** How long the container list is cached. Containers that this node connects are added to it. */
   private static final Duration CACHE_TTL = Duration.ofSeconds(2);
 
-  /** Few programs look up generated names at startup, and each mask enlarges later containers. */
+  /** Few programs look up generated names at startup, and each mask enlarges new containers. */
   private static final int MAX_GENERATED_NAMES = 200;
 
   private static final String MEMBER_FILTERS =

@@ -37,6 +37,7 @@ record InventoryReader(EngineApi api, boolean local) {
       FoundContainer container = container(listed, listed);
       container.ports().forEach(port -> publishedPorts.add(port.port()));
       boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
+      // Select tasks by their service, and other containers by project, port or writable mount.
       if ((isTask && container.project().isEmpty())
           ? query.services().contains(container.service())
           : query.matches(container)) {
@@ -67,11 +68,11 @@ record InventoryReader(EngineApi api, boolean local) {
                         ? isSubnetInUse(it)
                         : new EngineNetworks(api).findByName(it).isPresent())
             .toList(),
-        new DependentsReader(api, all).read(query.networks(), takenOver),
-        new WrittenFilesReader(api).read(takenOver));
+        new DependentsReader(api, all).read(query.networks(), takenOver), // their dependents
+        new WrittenFilesReader(api).read(takenOver)); // files outside volumes (docker diff)
   }
 
-  /** Whether a user's network overlaps the subnet. Skep's own are removed if they conflict. */
+  /** Whether a user's network overlaps the subnet. Skep's networks are removed if they conflict. */
   private boolean isSubnetInUse(String subnet) {
     return api.get("/networks", QueryString.NONE)
         .valueStream()

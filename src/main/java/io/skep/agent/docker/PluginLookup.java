@@ -16,9 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds a secret provider plugin the way the engine would: first among the managed plugins, then
- * among legacy plugins, by their socket or their spec file.
- *
- * @param root the root of the host's file system
+ * among legacy plugins, by their socket or their spec file. {@code root} is the host's "/".
  */
 record PluginLookup(Supplier<List<EnginePlugin>> installed, Path root) {
   private static final String SECRET_PROVIDER_TYPE = "docker.secretprovider/1.0";

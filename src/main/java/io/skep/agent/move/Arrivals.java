@@ -24,15 +24,16 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The receiving node's side of volume moves. The files arrive in passes (rounds of copying, like
- * runs of rsync) into a {@link Staging} area, and the leader then orders the node to adopt the
- * copies as the real volumes, or to discard them. The version of a pass or order is the log index
- * of the event that caused it. Blocks; the caller allows one call at a time for each move.
+ * runs of rsync; a {@link VolumeCargo} describes one) into a {@link Staging} area, and the leader
+ * then orders the node to adopt the copies as the real volumes, or to discard them. The version of
+ * a pass or order is the log index of the event that caused it. Blocks; the caller allows one call
+ * at a time for each move.
  */
 final class Arrivals {
   private static final String NO_COPY_MESSAGE = "the node has no complete copy from this move";
 
-  private final MoveLedger ledger;
-  private final MovedVolumes movedAway;
+  private final MoveLedger ledger; // stores how moves ended, and which brought each volume
+  private final MovedVolumes movedAway; // the volumes that have left this host
 
   /** By move ID, then by the staged copy's path, which changes when the engine restarts. */
   private final Map<String, Map<Path, TreeReceiver>> receivers = new ConcurrentHashMap<>();
@@ -67,7 +68,7 @@ final class Arrivals {
       state = new Staging.State(pass.version(), false, Map.of(), state.copied(), state.orphaned());
       staging.write(state);
     }
-    PassMessages.write(link, host.confinement()); // userns-remap and SELinux
+    PassMessages.write(link, host.confinement()); // its userns-remap and SELinux setup
     PassMessages.Offer offer = PassMessages.read(link, PassMessages.Offer.class);
     Map<String, Map<String, String>> labels = offer.labels();
     requireSameVolumes(staging, state, offer);
@@ -90,13 +91,13 @@ final class Arrivals {
       }
     }
     PassMessages.read(link, Boolean.class); // the sender's checks have passed
-    Map<String, String> copied = new TreeMap<>();
+    Map<String, String> copied = new TreeMap<>(); // the sender's volume IDs, by name
     labels.keySet().forEach(name -> copied.put(name, offer.ids().getOrDefault(name, "")));
     staging.write(
         new Staging.State(
             pass.version(), pass.last(), pass.last() ? labels : Map.of(), copied, false));
     if (pass.last()) {
-      ledger.dropArrivalsAfter(pass.volumes(), pass.version());
+      ledger.dropArrivalsAfter(pass.volumes(), pass.version()); // those are from another log
     }
     PassMessages.write(link, true);
   }
@@ -166,7 +167,7 @@ final class Arrivals {
       throw new StepRefusedException("the move has ended without a copy on this node");
     }
     staging.delete();
-    return result.setAside();
+    return result.setAside(); // the names of the backups
   }
 
   /** Adopts one copy. Moving its directory comes last, so a retry can tell that it is done. */
@@ -186,7 +187,7 @@ final class Arrivals {
     }
     host.requireNotInUse(List.of(name), _ -> true);
     Trees.delete(staging.hardLinkDirectory(name));
-    // Renames the existing volume to a backup.
+    // "replaced" becomes part of the name of the existing volume's backup.
     Optional<String> backup = host.moveToBackup(name, "replaced", order.move());
     ledger.recordArrival(name, new Arrival(order.move(), order.version()));
     movedAway.forget(host.volumesRoot(), name);

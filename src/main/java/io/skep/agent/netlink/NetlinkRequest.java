@@ -28,7 +28,7 @@ public final class NetlinkRequest {
   private ByteBuffer buffer = ByteBuffer.allocate(256).order(ByteOrder.nativeOrder());
   private int messageStart;
 
-  /** Begins the next message. The header is the protocol's own, a multiple of four bytes long. */
+  /** Begins the next message. The header, such as an ifinfomsg, is a multiple of four bytes. */
   public NetlinkRequest message(int type, int flags, byte[] header) {
     messageStart = buffer.position();
     ensureCapacity(NLMSG_HDRLEN + header.length);
@@ -64,7 +64,6 @@ public final class NetlinkRequest {
     return attribute(type, address.getAddress());
   }
 
-  /** Adds a MAC address attribute, unless the address is empty. */
   NetlinkRequest macAttribute(int type, String mac) {
     return mac.isEmpty() ? this : attribute(type, HexFormat.ofDelimiter(":").parseHex(mac));
   }

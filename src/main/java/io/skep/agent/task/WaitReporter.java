@@ -32,7 +32,7 @@ final class WaitReporter {
   private final ActorRef<AgentMessage> agent;
   private final TaskStatuses statuses;
   private final Duration initialDelay; // how long a wait lasts before its first report
-  private TaskPlan step = new TaskPlan.Idle();
+  private TaskPlan step = new TaskPlan.Idle(); // what the controller is doing now
   private Optional<String> reason = Optional.empty();
   private int reportCount;
 
@@ -47,7 +47,7 @@ final class WaitReporter {
     this.initialDelay = initialDelay;
   }
 
-  /** Records the current step. All steps up to RUNNING share one timer; the stop restarts it. */
+  /** Records the current step. All steps up to RUNNING share one timer; a shutdown restarts it. */
   void setStep(TaskPlan current) {
     if (current.equals(step)) {
       return;
@@ -81,9 +81,7 @@ final class WaitReporter {
     return reportCount < MAX_IMMEDIATE_REPORTS ? report(record, newReason) : record;
   }
 
-  /**
-   * Handles {@link StepOverdue}: reports the reason if it has changed, and returns the new record.
-   */
+  /** Handles the timer: reports the reason if it has changed, and returns the new record. */
   TaskRecord reportOverdue(TaskRecord record, boolean pullFinished) {
     TaskRecord updated =
         report(
@@ -99,7 +97,7 @@ final class WaitReporter {
     if (message.isEmpty()) {
       return record;
     }
-    // Keep the error's prefix, which marks a running task as unhealthy.
+    // Keep the prefix that marks a task as unhealthy, or add it if a task that should run is stuck.
     boolean unhealthy =
         record.status().isUnhealthy()
             || (record.state() == TaskState.RUNNING && record.task().desired().isWanted());

@@ -28,15 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A coarse check comes first: whether the client may use the route on any object at all. The
  * exact check then uses the objects that the request names. The rule's {@link Scope} says on which
  * objects the client needs rights. An action with null labels is about all objects of a kind.
- *
- * @param currentRights returns the client's current rights, which may change during a long response
- * @param deny records a denial, and returns the exception to throw
  */
 record RequestAuthorizer(
     IncomingRequest request,
     RouteRule rule,
-    Supplier<Rights> currentRights,
-    Function<String, ApiException> deny) {
+    Supplier<Rights> currentRights, // the client's; may change during a long response
+    Function<String, ApiException> deny) { // records a denial; returns the exception to throw
   private static final Action READ_SERVICE = new Action(Verb.READ, Kind.SERVICE);
 
   /** Throws {@link ApiException} if denied; limits the response to what the client may read. */
@@ -48,6 +45,7 @@ record RequestAuthorizer(
       throws IOException {
     List<Action> routeActions = rule.actions(container == null ? rule.kind() : Kind.SERVICE, null);
     OwnObjects own = new OwnObjects(swarm.view().current(), currentRights.get());
+    // "docker inspect" tries one kind of object after another, and goes on only after a 404.
     if (!mayUseRoute(routeActions)) {
       own.skipWrongKind(request);
       throw denial(
@@ -61,6 +59,7 @@ record RequestAuthorizer(
     if (!currentRights.get().allows(new Action(Verb.PRIVILEGED, Kind.HOST))) {
       requireUnambiguous();
     }
+    // Set if the request reads the swarm as it was at an earlier time.
     Optional<AsOf> asOf = AsOf.of(request.query(), request.head().headers());
     if (asOf.isPresent() && rule.scope() == Scope.OBJECT && rule.method().equals("GET")) {
       return authorizePastRead(gate, asOf.get());
@@ -70,7 +69,7 @@ record RequestAuthorizer(
     Rights rights = currentRights.get();
     for (Action action : required.actions()) {
       if (!rights.allows(action)) {
-        if (!action.kind().isSwarmScoped()) { // shared: of the swarm, not of one host
+        if (!action.kind().isSwarmScoped()) { // a kind that belongs to one host
           own.skipWrongKind(request);
         }
         throw denial(action, required.nameOf(action, rule));

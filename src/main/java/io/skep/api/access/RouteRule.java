@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The access rule of a route: one row of {@code routes.txt}, whose columns are these components. A
  * client needs the rule's verbs (read, update, ...) on objects of the rule's kind.
- *
- * @param recording how requests are recorded for auditing
- * @param reader derives the exact permissions from a request; "plain" ignores the body
  */
 record RouteRule(
     String method,
@@ -37,8 +34,8 @@ record RouteRule(
     Scope scope,
     List<Verb> verbs,
     Kind kind,
-    RecordingMode recording,
-    RequestReaders.Reader reader) {
+    RecordingMode recording, // how requests are recorded for auditing
+    RequestReaders.Reader reader) { // derives exact permissions; "plain" ignores the body
   static final List<RouteRule> ALL = readTable();
 
   /** The rule for all paths without a row. */
@@ -50,7 +47,7 @@ record RouteRule(
     PUBLIC,
     /** None; open to all authenticated clients. */
     NAMED,
-    /** None; open to socket users without a token, so that no token can buy a longer-lived one. */
+    /** None; open only to socket users without a token, so no token gets a longer-lived one. */
     LOCAL,
     /** At least one possible object, with at least one of the verbs. */
     SOME,
@@ -108,7 +105,7 @@ record RouteRule(
 
   /** Whether the route concerns only this host, or reads data that needs no manager. */
   boolean worksOnWorkers() {
-    return !kind.isSwarmScoped() // shared: belongs to the swarm, not to one host
+    return !kind.isSwarmScoped() // its objects belong to one host
         || (method.equals("GET")
             && Set.of("version", "info", "events", "networks")
                 .contains(path.segments().getFirst()));
@@ -168,7 +165,7 @@ record RouteRule(
     }
   }
 
-  /** Parses a row. A write without a reader needs all rights, because nothing inspects its body. */
+  /** Parses a row. A write without a reader needs privileged:host, as nothing checks its body. */
   static RouteRule parse(String line) {
     List<String> columns = List.of(line.split(" +"));
     RequestReaders.Reader reader = RequestReaders.BY_NAME.get(columns.getLast());
@@ -177,7 +174,7 @@ record RouteRule(
           ? parse(line + " plain")
           : parse(columns.get(0) + " " + columns.get(1) + " all privileged:host request plain");
     }
-    Rule needs =
+    Rule needs = // short rows have no verbs:kind column
         columns.size() > 5
             ? Rule.parse(columns.get(3))
             : new Rule("", Set.of(), Set.of(Kind.ACCESS), Map.of());

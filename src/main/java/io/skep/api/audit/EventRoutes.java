@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 /**
  * {@code GET /skep/v1/events}, and the same for the events of a subscription. Responds with
  * server-sent events, or with a CloudEvents batch if the {@code Accept} header asks for one. The
- * query flag {@code told} adds a readable summary to each event.
+ * query flag {@code told} adds a readable summary to each event; {@code reveal} unmasks secrets.
  */
 final class EventRoutes {
   /** The response header with the index of the last event scanned, whether it matched or not. */
@@ -50,6 +50,7 @@ final class EventRoutes {
 
   void addTo(Router.Builder routes) {
     routes
+        // onThisNode: never forwarded to the leader
         .get("/skep/v1/events", gate.onThisNode(this::events))
         .get(SubscriptionRoutes.PATH + "/{id}/events", this::subscriptionEvents);
   }
@@ -110,7 +111,7 @@ final class EventRoutes {
       ApiRequest request,
       AuditSource source,
       Predicate<LoggedEvent> selector,
-      long scanAfter,
+      long scanAfter, // events up to this log index are not even read
       long after,
       boolean isPlainJson) {
     EventStream stream =

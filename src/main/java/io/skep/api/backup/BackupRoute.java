@@ -41,7 +41,7 @@ public final class BackupRoute {
   private final ManagerGate gate;
   private final Executor blockingExecutor;
 
-  /** Creates the route; the callback runs when a client reports that it has stored a backup. */
+  /** {@code onSaved} runs when a client reports that it has stored a backup. */
   public BackupRoute(
       SwarmLifecycle lifecycle,
       Supplier<Optional<LiveBackup>> backups,
@@ -54,6 +54,7 @@ public final class BackupRoute {
     this.blockingExecutor = blockingExecutor;
   }
 
+  /** A backup first tries to catch up even if stale data is allowed, as that usually succeeds. */
   public void addTo(Router.Builder routes) {
     routes.post(
         "/skep/v1/backup",
@@ -69,10 +70,7 @@ public final class BackupRoute {
                 .thenApply(_ -> ApiResponse.empty(204)));
   }
 
-  /**
-   * Responds with a backup; {@code catchUpFailure} is null if this manager caught up with the
-   * leader. That is tried even if stale data is allowed, because it usually succeeds.
-   */
+  /** {@code catchUpFailure} is null if this manager has caught up with the leader. */
   private ApiResponse respond(ApiRequest request, @Nullable Throwable catchUpFailure) {
     List<RecipientStanzaWriter> recipients = recipients(request);
     request.requireConnected(); // Starts watching for a disconnect.

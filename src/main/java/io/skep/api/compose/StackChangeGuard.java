@@ -29,6 +29,7 @@ import java.util.Optional;
 /**
  * Rejects requests of Docker Compose that would change a Skep stack of the project's name. Compose
  * may only create, stop and remove the one-off container of {@code docker compose run}. Blocks.
+ * {@link ComposeChange} selects the advice in the error message.
  */
 record StackChangeGuard(
     EngineProxy engine,
@@ -74,7 +75,7 @@ record StackChangeGuard(
               filter()
                   .value(ComposeLabels.NETWORK)
                   .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
-      // Only Compose v1 gets here; ProjectList answers this request for later versions.
+      // Only Compose v1 gets here; later versions have been answered with the stack's containers.
       case "GET /containers/json" ->
           refuse(ComposeChange.LIST_BY_COMPOSE_1, filter().value(ComposeLabels.PROJECT));
       case "GET /images/json" ->
@@ -92,7 +93,7 @@ record StackChangeGuard(
   }
 
   private Optional<String> projectOfContainer(String id) {
-    return TaskContainer.withId(stacks.view(), id, _ -> false)
+    return TaskContainer.withId(stacks.view(), id, _ -> false) // false: no short ID prefixes
         .map(
             it ->
                 ReadableViews.serviceLabels(stacks.view(), it.task()).get(ServiceSpec.STACK_LABEL))

@@ -48,9 +48,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Parses deployment requests into a {@link Drafter}, which computes the draft (planned changes).
- */
+/** Parses a deployment request into a {@link Drafter} of its planned changes (the draft). */
 public final class Drafts {
   private Drafts() {}
 
@@ -60,16 +58,13 @@ public final class Drafts {
     return body.flag("takeOver", false) ? Optional.of(body.origin()) : Optional.empty();
   }
 
-  /**
-   * Converts the Compose model of a request. An invalid model yields a draft with its problems.
-   *
-   * @param imageRights given all services and one of them, what the client may do with its image
-   */
+  /** Converts the Compose model of a request. An invalid model yields a draft with its problems. */
   public static Drafter ofStack(
       ActiveSwarm swarm,
       SwarmView view,
       String name,
       JsonNode json,
+      // Given all services and one of them, returns what the client may do with its image.
       BiFunction<List<StackService>, StackService, StackImages.ImageAccess> imageRights) {
     DeployBody body = DeployBody.of(json, DeployBody.DEPLOY_FIELDS);
     try {
@@ -83,7 +78,7 @@ public final class Drafts {
               body.options(stack.interpretation().format()),
               body.imageHints(),
               service -> imageRights.apply(stack.spec().services(), service),
-              ImageFacts.NONE),
+              ImageFacts.NONE), // the nodes have not been asked for their images yet
           (active, current, images, meta) ->
               stackDraft(
                   active,
@@ -125,6 +120,7 @@ public final class Drafts {
                       .forEach(warning -> warnings.add(step.name() + ": " + warning)));
     }
     warnings.addAll(draft.warnings());
+    // The interpretation says whether the files were read as Compose or stack files, and why.
     Set<String> harmless = new HashSet<>(stack.interpretation().harmlessWarnings());
     warnings.stream().filter(KeptImages::isImageKeptWarning).forEach(harmless::add);
     return new Draft(

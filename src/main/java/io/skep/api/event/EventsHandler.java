@@ -65,7 +65,7 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
 
   private static boolean wantsSwarmEvents(ApiRequest request) {
     try {
-      // 500: the status if malformed
+      // 500 is the HTTP status of the exception if the filters are malformed.
       return !new SwarmEventFilter(request.filters(500)).excludesSwarm();
     } catch (ApiException unreadable) {
       return false; // the engine will refuse the request
@@ -171,7 +171,7 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
         .concatLazy(Source.lazySource(() -> pastEvents(span, filter).drop(sent.get())));
   }
 
-  /** Polls until this manager has caught up, then follows the swarm's events. */
+  /** Polls until this manager has caught up with the leader, then follows the swarm's events. */
   private Source<SwarmEvent, NotUsed> followWhenCaughtUp(
       Optional<Instant> since, Instant requestedAt) {
     return Source.tick(POLL_INTERVAL, POLL_INTERVAL, requestedAt)

@@ -23,7 +23,7 @@ public interface SwarmHistory extends StoredEvents {
     return all().filter(event -> event.persistenceId().equals(persistenceId));
   }
 
-  /** The default omits Raft terms, sequence numbers and stored types: only the journal has them. */
+  /** Like {@link #eventsAfter}, but as stored. This default omits terms, numbers and types. */
   @Override
   default List<StoredEvent> readAfter(long index, int limit) {
     return eventsAfter(index, limit).stream()
@@ -44,7 +44,6 @@ public interface SwarmHistory extends StoredEvents {
     return EntityEvents.of(of(persistenceId).toList());
   }
 
-  /** Returns all events in order, read lazily. */
   default Stream<LoggedEvent> all() {
     return streamAfter(0);
   }

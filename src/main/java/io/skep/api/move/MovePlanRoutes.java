@@ -42,8 +42,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The routes that plan and start a move, which transfers local volumes from one node to others; see
- * {@link MovePlan}. They run on the leader, because only it has sessions with the nodes' agents.
+ * The routes that plan and start a move, which transfers local volumes from one node to others.
+ * They run on the leader, because only it has sessions with the nodes' agents. A slot is a replica
+ * such as {@code db.1}; a {@link DataGroup} is slots that share volumes and must move together.
  */
 public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
   /** Long, because a survey (a node's report on its volumes' sizes) takes as long as du. */
@@ -157,7 +158,7 @@ public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
     return queryNodes(
         swarm,
         Stream.concat(Stream.of(from), plan.candidates().stream()),
-        node -> new AgentQuestion.SurveyVolumes(volumes, node.equals(from)),
+        node -> new AgentQuestion.SurveyVolumes(volumes, node.equals(from)), // true: with sizes
         MovePlanRoutes::toSurvey);
   }
 

@@ -27,10 +27,10 @@ final class RequestRecordBuilder {
   private final Instant time = Instant.now();
   private final List<String> details = new ArrayList<>();
   private final Map<String, List<String>> parameters = new LinkedHashMap<>();
-  private Map<String, String> containerNames = Map.of();
+  private Map<String, String> containerNames = Map.of(); // by ID, read before a prune removes them
   private String action;
   private Subject subject;
-  private @Nullable List<String> command;
+  private @Nullable List<String> command; // of an exec; also a kill's signal or a copy's path
 
   /** Reads the request's query, and its body only where that is small and names the object. */
   RequestRecordBuilder(
@@ -100,7 +100,7 @@ final class RequestRecordBuilder {
       case "change address" ->
           setSubjectName(AuditDetails.texts(AuditDetails.field(body(), "address")));
       case "take backup" ->
-          // Safe to record: a backup is logged only after these were validated as public keys.
+          // Safe to record: a backup is logged only if all its recipients are valid public keys.
           AuditDetails.texts(body().path("recipients")).forEach(key -> details.add("for " + key));
       default -> {}
     }
@@ -168,6 +168,6 @@ final class RequestRecordBuilder {
             status,
             null),
         command,
-        ApprovalHeader.authorizingApproval(request.head().headers()));
+        ApprovalHeader.authorizingApproval(request.head().headers())); // a second person's, if any
   }
 }

@@ -156,6 +156,7 @@ public final class DryRun {
     }
     json.put("seconds", seconds(outcome.duration()));
     json.put("whole", outcome.converged()); // False if the simulation was cut short.
+    // Canaries are trial tasks of a new spec; promoting them updates the other tasks too.
     boolean promotes =
         after.canaries() != null
             && !after.awaitsPromotion()
@@ -189,7 +190,7 @@ public final class DryRun {
       if (!action.volumesLeftBehind().isEmpty()) {
         json.put("warning", LeftData.describe(action.volumesLeftBehind()));
         ArrayNode left = json.putArray("leftBehind");
-        for (LeftData each : action.volumesLeftBehind()) {
+        for (LeftData each : action.volumesLeftBehind()) { // local volumes on the old node
           left.addObject()
               .put("volume", each.volume())
               .put("node", each.node().value())
@@ -213,7 +214,7 @@ public final class DryRun {
                     .task(task)
                     .map(entry -> Map.entry(task, entry.value()))
                     .stream())
-        .filter(task -> task.getValue().isWanted())
+        .filter(task -> task.getValue().isWanted()) // its desired state is to run
         .sorted(
             Comparator.comparingLong((Map.Entry<TaskId, Task> task) -> task.getValue().slot())
                 .thenComparing(task -> String.valueOf(task.getValue().nodeId())))

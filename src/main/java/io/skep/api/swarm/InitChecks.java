@@ -97,6 +97,7 @@ public final class InitChecks {
     if (remote == null || remote.isEmpty()) {
       throw new ApiException(400, "at least 1 RemoteAddr is required to join");
     }
+    // A discovery:// URL names a source of manager addresses, and is resolved later.
     List<String> managers =
         remote.stream()
             .map(each -> each.startsWith(Discovery.SCHEME) ? each : managerAddress(each))

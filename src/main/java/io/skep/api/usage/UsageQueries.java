@@ -50,7 +50,7 @@ public final class UsageQueries {
     routes.post(PATH, gate.onLeader(this::queryAgents));
   }
 
-  /** Queries the nodes. Never fails: a node with no report maps to {@link AgentAnswer.Unable}. */
+  /** Never fails: a node with no report maps to {@link AgentAnswer.Unable}. */
   CompletionStage<Answers> query(List<NodeId> nodes, AgentQuestion question) {
     return InternalRequest.call(
             gate,

@@ -35,7 +35,7 @@ import java.util.function.BiFunction;
  */
 record WhatIfRequest(JsonNode json) {
 
-  AsOf from() {
+  AsOf from() { // AsOf: a log index or a time
     return text("from")
         .map(text -> AsOf.parseStart("from", text))
         .orElseThrow(() -> new ApiException(400, "from: missing (expected: an index or a time)"));
@@ -50,7 +50,7 @@ record WhatIfRequest(JsonNode json) {
     return json.hasNonNull(name) ? Optional.of(json.get(name).asText()) : Optional.empty();
   }
 
-  /** Returns the changes, which may name objects that exist at the range's start or now. */
+  /** Returns the changes. They may name objects that exist at the range's start, or now. */
   WhatIfChanges changes(SwarmView start, SwarmView now, ApiVersion apiVersion, Limits limits) {
     Set<NodeId> removedNodes = new HashSet<>();
     for (JsonNode name : list("withoutNodes")) {

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Fetches the last log lines of failed tasks from their nodes, for one leader term. Each service
- * with failing tasks gets a thread, which writes at most once a second and skips failures that are
- * too old to be stored. Thread-safe.
+ * Fetches the last log lines of failed tasks from their nodes, for one leader term, and adds them
+ * to the service's stored record ({@link KeptOutput}). Each service with failing tasks gets a
+ * thread, which writes at most once a second and skips failures too old to be stored. Thread-safe.
  */
 final class OutputCollector {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration FETCH_INTERVAL = Duration.ofSeconds(1);
 
-  /** Enough for nodes to connect to a new leader. A node that was down is retried on its return. */
+  /** Enough for nodes to connect to a new leader. A node that was down is asked on its return. */
   private static final int MAX_RETRIES = 30;
 
   private final OutputStore store;

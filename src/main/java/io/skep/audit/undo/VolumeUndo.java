@@ -112,7 +112,7 @@ final class VolumeUndo {
     } else if (!current.availability().equals(after.availability())) {
       conflicts.add(subject + " has another availability since");
     } else if (current.suspended()) {
-      // Any update would resume a volume that is suspended, as all are after a restore.
+      // Suspended: a swarm restore has blocked its driver calls. Any update would resume them.
       conflicts.add(new VolumeRejection.Suspended(before.name()).message());
     } else {
       steps.add(

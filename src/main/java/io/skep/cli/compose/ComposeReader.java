@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /**
  * Parses a stack's files into a model (a JSON tree) with one of Docker's tools. The tools merge,
  * interpolate and order differently, so {@code docker stack config} reads the stack files that it
- * accepts, and Docker Compose reads all others. A fixed format, if present, is not auto-detected.
+ * accepts, and Docker Compose reads all others. The format (stack or Compose file) is detected from
+ * "evidence", keys that only one format has, unless {@code fixedFormat} sets it.
  */
 final class ComposeReader {
   /** Variables that would change how the Docker CLI itself runs. */
@@ -65,6 +66,7 @@ final class ComposeReader {
             YamlTree.mapStrings(
                 model(stack, profiles, variables, fixedFormat.get()), sources::withOriginalPaths);
     model.put("name", stack);
+    // Adds the Compose project's name, its directory and its non-empty bind mount sources.
     ProjectOrigins.addTo(
         model, sources, name -> variables.getOrDefault(name, shell.variable(name)));
     if (!sources.scan().declaredFormat().isEmpty()) {
@@ -151,7 +153,8 @@ final class ComposeReader {
             && FormatDetection.swarmEvidence(stackModel).isEmpty();
     JsonNode composeModel = tryReadWithCompose(stack, profiles, needsCompose);
     ObjectNode model = config.get().model(composeModel);
-    ClusterSpecs.restore(scan.volumes(), model);
+    ClusterSpecs.restore(scan.volumes(), model); // keys of cluster volumes that the CLI drops
+    // If both tools accept the files and nothing is specific to Swarm, use Compose's model.
     String acceptedBy = compose.isPresent() && !composeModel.isObject() ? "stack" : "both";
     if (asCompose
         || (fixedFormat.isEmpty()

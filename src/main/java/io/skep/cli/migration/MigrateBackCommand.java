@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
 /**
  * {@code skep migrate back}: undoes a migration (the "move"), returning this host from Skep to
  * Docker Swarm. A slot is one replica of a service, and its data is in local volumes. The "first
- * manager" is the one that led the migration; it holds the saved swarm, and restarts the tasks.
+ * manager" is the one that led the migration; it holds the plan (the saved swarm), and restarts the
+ * tasks. "Attachments" are the connections of standalone containers to the swarm's networks.
  */
 @Command(
     name = "back",
@@ -68,7 +69,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (options.isDockerSocketRedirected()) {
       throw new CommandFailed("/run/docker.sock is Skep's; run 'skep docker-socket disable' first");
     }
-    Optional<HostRecord> returned = host.files().readReturned();
+    Optional<HostRecord> returned = host.files().readReturned(); // left by an earlier "back"
     HostRecord record =
         stored
             .filter(it -> it.stage() != Stage.PLANNED)
@@ -81,7 +82,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     if ((needsConsent || consent.dryRun)
         && !consent.confirm(
             "bring Docker Swarm back, with the specs from before the move and today's data",
-            ScriptDefault.ASKS_OR_FAILS)) {
+            ScriptDefault.ASKS_OR_FAILS)) { // a script without a terminal needs --yes
       return;
     }
     if (record.stage() == Stage.PLANNED) {
@@ -251,13 +252,13 @@ final class MigrateBackCommand implements Callable<Integer> {
   }
 
   private static void cleanUp(MigratingHost host) throws IOException {
-    new HostProgramsImage(host.engine()).remove();
+    new HostProgramsImage(host.engine()).remove(); // the image of temporary containers
     if (host.files().read().filter(HostRecord::leadsMigration).isPresent()) {
       host.progress()
           .await(
               Duration.ofSeconds(15),
               () -> {
-                new ReadySignals(host.engine()).removeNetworks();
+                new ReadySignals(host.engine()).removeNetworks(); // "host is ready" signals
                 return List.of();
               })
           .ifPresent(

@@ -24,9 +24,9 @@ import java.util.function.Predicate;
  * by attaching a container to an overlay network, which the manager sees.
  *
  * <p>The container exits after seconds unless restarted, so a killed command stops signalling. The
- * network's name is a hash of token, address and role, so a command that could not join does not
- * count. The manager replies by creating non-attachable networks: a host detects them from the
- * error when it tries to attach.
+ * network's name is a hash of the join token, the manager's address and the role, so a host with
+ * wrong ones is not counted. The manager replies by creating non-attachable networks: a host
+ * detects them from the error when it tries to attach.
  */
 record ReadySignals(ApiClient engine) {
   private static final String PREFIX = "skep-migration-";
@@ -34,7 +34,7 @@ record ReadySignals(ApiClient engine) {
   /** Exists while the manager waits, and only when all the hosts' signal networks exist. */
   private static final String WAITING_NETWORK = PREFIX + "0".repeat(12);
 
-  /** Tells hosts to detach, as Docker Swarm may never release what is attached at its shutdown. */
+  /** Tells hosts to detach, as Docker Swarm may never release attachments left at its shutdown. */
   private static final String STOP_NETWORK = PREFIX + "f".repeat(12);
 
   private static final Duration SIGNAL_DURATION = Duration.ofSeconds(10);
@@ -103,7 +103,6 @@ record ReadySignals(ApiClient engine) {
     removeMatching(STOP_NETWORK::equals);
   }
 
-  /** Returns the ID of a network, creating the network if needed. */
   private String ensureNetwork(String name, boolean attachable) {
     if (!networks().contains(name)) {
       engine.post(
@@ -166,6 +165,7 @@ record ReadySignals(ApiClient engine) {
     return signal;
   }
 
+  /** Creates a container that runs the host's own {@code sleep}, mounted into an empty image. */
   private String createContainer(String network) {
     ObjectNode request =
         PlainJson.MAPPER

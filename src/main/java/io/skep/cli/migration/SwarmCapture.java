@@ -117,6 +117,7 @@ final class SwarmCapture {
     return values;
   }
 
+  /** Returns the mount points of file systems that all hosts are assumed to share. */
   private static List<String> sharedPaths() throws IOException {
     return new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8)
         .lines()

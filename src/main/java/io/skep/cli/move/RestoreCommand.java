@@ -96,6 +96,7 @@ final class RestoreCommand implements Callable<Integer> {
       ArrayNode command = plan.path("command").deepCopy();
       arguments.forEach(command::add);
       String runId = plan.at("/run/id").asText();
+      // "run" in the plan is an unfinished earlier restore; resume it if it matches this one.
       boolean resumes =
           plan.at("/run/command").equals(command)
               && (to.isEmpty() || plan.at("/run/node").equals(plan.path("node")));
@@ -105,6 +106,7 @@ final class RestoreCommand implements Callable<Integer> {
       }
       plan.path("effects").forEach(effect -> text.println(effect.asText()));
       text.println(describeBackup(plan));
+      // Without a terminal to ask on, this fails unless --yes is given.
       if (!consent.isConfirmed("Restore?", ScriptDefault.ASKS_OR_FAILS)) {
         options.print(spec, plan, _ -> {});
         return 0;
@@ -140,7 +142,7 @@ final class RestoreCommand implements Callable<Integer> {
         : "This swarm has no record of a backup of these data.";
   }
 
-  /** A restore: the API paths to commit it and to fetch its plan, and the confirmed plan. */
+  /** The API paths to commit a restore and to fetch its plan, and the plan that was confirmed. */
   private record Target(String service, String path, String planPath, JsonNode plan) {}
 
   /** Waits for the task that fills the new volumes, and switches the slot over to them. */
@@ -151,7 +153,7 @@ final class RestoreCommand implements Callable<Integer> {
     try (ResumeHint _ = new ResumeHint(consent.previewWriter())) {
       awaitFilled(api, runId, slotName);
     }
-    // "setsDataAside": the slot's current data is reachable, and the restore would replace it.
+    // "setsDataAside": the slot has reachable data. Keep data that appeared after the confirmation.
     if (!target.plan().path("setsDataAside").asBoolean()
         && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
       throw new CommandFailed(

@@ -15,6 +15,7 @@ final class SshRoute {
   private static final List<Integer> NOT_STARTED_EXIT_CODES = List.of(126, 127, 255);
 
   private final SshAddress configured;
+  // Tried if the user's docker on that host does not reach Skep; empty to accept a Docker Engine.
   private final String skepSocket;
   private final SshProcesses ssh;
   private volatile SshAddress resolved;
@@ -22,7 +23,7 @@ final class SshRoute {
 
   /**
    * A daemon that has responded to a ping with this status line and headers ({@code head}). The ssh
-   * process that found it ({@code login}) keeps the connection open while it runs.
+   * process that found it ({@code login}) holds the connection that later sessions share.
    */
   record FoundDaemon(SshProcess login, String head) {
     String header(String name) {
@@ -34,10 +35,6 @@ final class SshRoute {
     }
   }
 
-  /**
-   * Does not log in yet. {@code skepSocket} is the socket to try if the user's {@code docker} on
-   * that host does not reach Skep; empty to accept a Docker Engine.
-   */
   SshRoute(SshAddress address, String skepSocket, SshProcesses ssh) {
     this.configured = address;
     this.resolved = address;

@@ -33,8 +33,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
 
   private final ManagerSystem system;
   private final NodeGossip gossip;
-  private final ManagerConnections connections;
-  private final ActorRef<SessionServer.Message> sessions;
+  private final ManagerConnections connections; // to this node's own agent
+  private final ActorRef<SessionServer.Message> sessions; // to the other nodes' agents
   private final NodeClocks clocks;
   private final Leadership.Subscription subscription;
   private final Cancellable timer;
@@ -135,6 +135,7 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
             .collect(
                 Collectors.toMap(
                     ManagerAddress::address, ManagerAddress::node, (first, second) -> first)),
+        // The release whose default behavior the swarm uses.
         system.isActiveLeader() ? system.view().current().defaultsVersion() : 0);
   }
 

@@ -42,7 +42,7 @@ public final class NodeGossip implements AutoCloseable {
 
   private @Nullable Gossip gossip;
 
-  /** The latest change of seed, kept so that it can be applied once the gossip has started. */
+  /** The latest change of seed (the node to join through), to apply once the gossip has started. */
   private @Nullable Consumer<Gossip> seedChange;
 
   private final GossipCells cells = new GossipCells();
@@ -65,7 +65,7 @@ public final class NodeGossip implements AutoCloseable {
     SwarmState state = context.state();
     GossipSettings settings = context.settings().membership().gossip();
     startWhen(
-        state.member() ? Duration.ZERO : REGISTRATION_POLL_INTERVAL, // a member of the Raft group
+        state.member() ? Duration.ZERO : REGISTRATION_POLL_INTERVAL, // member: of the Raft group
         settings.seedTimeout(),
         () -> state.member() || isReady.getAsBoolean(),
         () ->
@@ -73,6 +73,7 @@ public final class NodeGossip implements AutoCloseable {
                 new GossipAddress(state.bindHost(), state.gossipPort()),
                 state.advertiseAddress(),
                 state.nodeId(),
+                // TLS that also cuts off removed peers. A peer's role does not matter.
                 context.credentials().revocableContext(peer -> allowed.test(peer.asWorker())),
                 settings));
   }
@@ -90,7 +91,6 @@ public final class NodeGossip implements AutoCloseable {
         });
   }
 
-  /** Starts the gossip after a delay, and retries until that succeeds. */
   void startAfter(Duration delay, Duration retryDelay, Callable<Gossip> starter) {
     runAfter(delay, () -> openUnderLock(retryDelay, starter));
   }
@@ -132,7 +132,6 @@ public final class NodeGossip implements AutoCloseable {
     listening.complete(null);
   }
 
-  /** Runs an action once the gossip has started and has its address. */
   public void whenStarted(Runnable action) {
     var _ = listening.thenRun(action);
   }
@@ -176,6 +175,7 @@ public final class NodeGossip implements AutoCloseable {
       return;
     }
     List<NodeId> missing = running.missing().stream().sorted().limit(MAX_REPORTED_MISSING).toList();
+    // The third argument says that this node reaches no other node.
     Frame.Neighbours current =
         new Frame.Neighbours(cell, running.address().toString(), reachable().size() <= 1, missing);
     if (!current.equals(lastReport)) {

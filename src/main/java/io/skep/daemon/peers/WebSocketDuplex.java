@@ -56,8 +56,8 @@ final class WebSocketDuplex implements Duplex {
   }
 
   /**
-   * Returns the handler of a WebSocket. Only the end that is its {@code owner} closes it. The other
-   * end only shuts down its output, because a slow reader would lose data otherwise.
+   * Returns the handler of a WebSocket. Only the end for which {@code owner} is true closes it. The
+   * other end only shuts down its output, because a slow reader would lose data otherwise.
    */
   static Flow<Message, Message, NotUsed> flow(boolean owner, Consumer<Duplex> onOpen) {
     SharedKillSwitch kill = KillSwitches.shared("tunnel");

@@ -23,23 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves Skep's API at the sockets that containers mount in place of the Docker Engine's socket,
- * both for tasks and for plain containers (those that are not tasks). Thread-safe.
+ * both for tasks and for plain containers (those that are not tasks). A bind mount still refers to
+ * the old file when a socket is re-created, so it must then be remounted. Thread-safe.
  */
 public final class MountedSockets implements ApiSockets, AutoCloseable {
-  private final @Nullable Path engine;
+  private final @Nullable Path engine; // the engine's socket; null if it is reached by TCP
   private final List<Path> apiSockets;
   private final CompletableFuture<ApiServer> server = new CompletableFuture<>();
   private final ServedSockets served; // all open sockets
-  private final LocalEngine localEngine;
+  private final LocalEngine localEngine; // watches for restarts of the engine
   private final Remounts remounts;
-  private final PassedSockets passed; // those of plain containers
+  private final PassedSockets passed; // the sockets of plain containers
   private final PlainContainers plainContainers;
 
   public MountedSockets(
       List<ListenAddress> hosts,
       EngineProxy engine,
       Identities identities,
-      IntSupplier defaultsVersion) {
+      IntSupplier defaultsVersion) { // the release whose default behavior the swarm uses
     this.engine = socketPath(engine.client().address()).orElse(null);
     this.apiSockets =
         Stream.concat(
@@ -80,7 +81,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   public void serveWith(ApiServer started) {
     server.complete(started);
     remounts.start(Set.copyOf(apiSockets), Remounts.OnFailure.WARN);
-    if (ActivatedSocket.isActivated()) {
+    if (ActivatedSocket.isActivated()) { // systemd holds Docker's default socket for Skep
       localEngine.startWatching();
     }
   }
@@ -90,7 +91,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     return request -> plainContainers.handleCreate(request, handler);
   }
 
-  /** Wraps an inspect or list handler, so that it shows the mount sources as requested. */
+  /** Wraps an inspect or list handler, so that it shows the mount sources that the creator gave. */
   public Handler wrapInspect(Handler handler) {
     return request -> handler.handle(request).thenApply(plainContainers::restoreSources);
   }

@@ -46,7 +46,7 @@ public final class ComponentHealth {
                     // the signatures over the event log
                     components.put("proof", logSigning(manager));
                     components.put("managers", managers(manager.view(), now));
-                    components.put("replay", manager.replayMismatch().orElse(OK));
+                    components.put("replay", manager.replayMismatch().orElse(OK)); // state vs. log
                     manager
                         .elections()
                         .problem(now)
@@ -70,7 +70,7 @@ public final class ComponentHealth {
       case CERTIFICATE_INVALID -> Optional.of("certificate");
       case CLOCK_WRONG -> Optional.of("clock");
       case DRIVER_UNAVAILABLE -> Optional.of("drivers");
-      // One host's firewall can cause this on all nodes; a load balancer must not drop them all.
+      // One host's firewall can cause this on all nodes; a health check must not fail them all.
       case OVERLAY_BLOCKED -> Optional.empty();
       case ENGINE_UNAVAILABLE,
           BACKUP_OVERDUE,

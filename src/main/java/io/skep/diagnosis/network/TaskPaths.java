@@ -17,10 +17,11 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the tasks that each node probes in a network check, and reports the paths that lost
- * packets. A {@link TaskEnd} is an echo socket in a task's network namespace.
+ * packets. A {@link TaskEnd} is an echo socket in a task's network namespace, and {@link Lost} is
+ * an unanswered probe to one. "vxm" is the VXLAN device of the routing mesh.
  */
 final class TaskPaths {
-  /** At this limit, a node probes only the next nodes in a ring, so that all nodes get probes. */
+  /** A node probes the nodes after it in a ring, up to this limit, so that all nodes get probes. */
   static final int MAX_PROBES_PER_NODE = 256;
 
   private static final String HOSTS_DOCS = "docs/reference/hosts.md";

@@ -40,7 +40,7 @@ public final class StackDiagnosis {
     ids.forEach((service, id) -> verdicts.put(service, context.verdict(id)));
   }
 
-  /** Returns empty if there is no such stack, or {@code other}, a namesake, is a better answer. */
+  /** Empty if there is no such stack, or {@code other}, an object of that name, answers better. */
   public static Optional<Diagnosis> of(
       WhyContext context, String name, Optional<NamedObject> other) {
     StackDiagnosis stack = new StackDiagnosis(context, name);
@@ -50,8 +50,8 @@ public final class StackDiagnosis {
   }
 
   /**
-   * Whether the other object is the better answer. A deployment that has ended is, unless a service
-   * has been changed, stopped or become unhealthy since.
+   * Whether the other object is the better answer. It is, unless it is a deployment that has ended
+   * and a service has been changed, stopped or become unhealthy since.
    */
   private boolean yieldsTo(NamedObject other) {
     if (other.isRemoved() || !other.name().equals(name)) {
@@ -81,6 +81,7 @@ public final class StackDiagnosis {
         .map(it -> "; its last deployment has failed: " + it.reason());
   }
 
+  /** Whether no service has a later revision that a rollback would revert. */
   private boolean isLatestChange(NamedObject deployment) {
     return ids.values().stream()
         .flatMap(id -> context.revisions(id).flatMap(all -> all.get(all.newest())).stream())
@@ -97,7 +98,7 @@ public final class StackDiagnosis {
                     .thenComparing(each -> !each.getValue().isStopped()))
             .getKey();
     ServiceId id = Objects.requireNonNull(ids.get(worst));
-    List<LoggedEvent> chain =
+    List<LoggedEvent> chain = // the events that led to the service's state
         context.visible(
             new CauseChain(context.history()).chain(context.view(), "service", id.value()));
     if (chain.isEmpty()) {

@@ -62,7 +62,7 @@ public enum ContainerOption {
   MEMORY_RESERVATION("io.skep.option.memory-reservation", "\\d{1,18}", "a number of bytes"),
   DOMAINNAME("io.skep.option.domainname", "[\\w.-]{1,64}", "a domain of up to 64 characters"),
   EXPOSE("io.skep.option.expose", Syntax.list("\\d{1,5}/(tcp|udp|sctp)"), "ports such as 80/tcp"),
-  /** When a node pulls the image; see {@link PullPolicy}. */
+  /** When a node pulls the image. "taken-over" is "missing" for a former Compose project. */
   PULL(
       "io.skep.option.pull",
       "always|missing|taken-over|never",
@@ -75,7 +75,6 @@ public enum ContainerOption {
 
   private static final int MAX_VALUE_LENGTH = 16_000;
 
-  /** Regular expression fragments for the values. */
   static final class Syntax {
     static final String NAME = "\\w[\\w.-]*";
     static final String CONTAINER_REFERENCE = "(service|container):" + NAME;
@@ -108,7 +107,7 @@ public enum ContainerOption {
     return expected;
   }
 
-  /** Returns the feature flag that the swarm needs, which shows that all nodes know the option. */
+  /** Returns the feature that all nodes of the swarm must support before the option can be used. */
   public Feature feature() {
     return this == MEMORY_RESERVATION ? Feature.MEMORY_RESERVATION : Feature.CONTAINER_OPTIONS;
   }

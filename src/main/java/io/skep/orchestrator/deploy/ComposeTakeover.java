@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Stops and starts the containers of a Compose project that a deployment takes over. All of them
- * stop before any service changes, because they and the stack's tasks cannot reach each other. In a
- * rollback or undo, they start again only after the stack's tasks have ended.
+ * Stops and starts the containers of a Compose project that a deployment replaces with a stack. All
+ * of them stop before any service changes, because they and the stack's tasks cannot reach each
+ * other. In a rollback or undo, they start again only after the stack's tasks have ended.
  *
- * <p>The start of each phase is recorded in the log, so that a new leader and a rollback know which
- * containers may have been touched.
+ * <p>The start of each phase is logged as a finished step, so that a new leader and a rollback know
+ * which containers may have been touched. The {@link Rollout} is the deployment in progress; in a
+ * rollback, its changes are inverted.
  */
 public record ComposeTakeover(Rollout rollout) {
   public enum Phase {
@@ -120,6 +121,7 @@ public record ComposeTakeover(Rollout rollout) {
         .toList();
   }
 
+  /** Whether the step removes a job, or a service that exits, that has ended successfully. */
   private boolean hasCompleted(ServiceStep step) {
     return step.action() == ServiceStep.Action.REMOVE
         && rollout
@@ -164,7 +166,7 @@ public record ComposeTakeover(Rollout rollout) {
         : one.needs().contains(other.service());
   }
 
-  /** Returns the phase's containers. A rollback omits those that the rollout had not reached. */
+  /** Returns the phase's containers. A rollback omits those that the deployment had not reached. */
   private List<ContainerStep> containers(Phase phase) {
     List<ContainerStep> all =
         phase == Phase.STOP ? rollout.changes().stops() : rollout.changes().starts();

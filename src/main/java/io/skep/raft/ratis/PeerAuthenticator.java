@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * TLS handshake checks a peer once, but connections are long-lived, so each message is checked
  * again.
  *
- * <p>Besides Raft's own messages, members may only request a membership change, which a leaving
- * leader needs to have itself removed by the next one. Ratis alone would also let members write to
- * the log, remove another member's group and delete its directory.
+ * <p>Besides Raft's own messages, members may only request a membership change: a leader that
+ * leaves asks its successor to remove it. Ratis alone would also let members write to the log,
+ * remove another member's group and delete its directory.
  */
 final class PeerAuthenticator implements ServerInterceptor {
   private final String selfId;

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Writes the nftables netdev chains of {@link Shortcuts}, which forward overlay frames past the
- * host's firewall. Every frame passes one, so they are short. Words in capitals are placeholders;
- * "early" and EARLY refer to connections that a gateway DNATs for containers without own rules yet.
+ * host's firewall. Every frame passes one, so they are short. Words in capitals are placeholders.
+ * Until a new container has its own DNAT rules for virtual IPs, its network's gateway does the
+ * DNAT. These "early" connections get source ports in the range EARLY.
  */
 final class ShortcutRules {
   /**
@@ -63,7 +64,7 @@ final class ShortcutRules {
 
   private ShortcutRules() {}
 
-  /** Returns chains that drop a bridge's frames to the host; they change if it is re-created. */
+  /** Returns chains that drop a bridge's frames to the host. Their names have its ifindex. */
   static String guardChains(Gateways gateways, Links host) {
     return gateways.networks().stream()
         .flatMap(network -> host.named(OverlayNames.bridgeDevice(network.vxlan())).stream())
@@ -116,7 +117,7 @@ final class ShortcutRules {
       OverlayNetwork network, Set<String> localAddresses, String port, List<Link> ports) {
     String device = OverlayNames.vxlanDevice(network.vxlan());
     if (port.equals(device)) {
-      // Only frames for local MACs: two nodes with stale entries would bounce others forever.
+      // Only frames for local MACs: two nodes with stale entries would bounce other frames forever.
       String localMacMatch =
           Stream.concat(
                   Stream.of(Gateways.mac(network)), localAddresses.stream().map(OverlayNames::mac))

@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the test connections for a check of the host's firewalls: the kinds of traffic that the
- * node currently carries, with its own devices, addresses and ports. Each {@link Endpoint} of a
- * connection is behind a device, or on the host itself if its device is "".
+ * node currently carries, with its own devices, addresses and ports. Each {@link Endpoint} is
+ * behind a device, or on the host itself if its device is "". "Mesh" is the routing mesh for
+ * published ports, "tunnel" is WireGuard, and "underlay" is the network between the hosts.
  */
 final class FirewallProbePlan {
   /** The bridges that connect tasks with published ports. */
@@ -38,7 +39,7 @@ final class FirewallProbePlan {
 
   /**
    * Arbitrary internet clients, IPv4 and IPv6. Many firewalls drop the documentation ranges, so
-   * these belong to the public sink AS112. No packet to them leaves the {@link ProbeHost}.
+   * these belong to the public sink AS112. Probes stay in private namespaces, and never reach it.
    */
   private static final List<String> INTERNET_CLIENTS =
       List.of("192.175.48.77", "2620:4f:8000:77::1");
@@ -62,17 +63,12 @@ final class FirewallProbePlan {
     this.uplink = host.named(host.uplink()).orElse(clusterDevice);
   }
 
-  /**
-   * Returns the probes for a node; none if its network device cannot be found.
-   *
-   * @param self the node; its address may be empty
-   * @param unreachableSenders the nodes whose packets do not arrive here
-   */
+  /** Returns the probes for a node; none if its network device cannot be found. */
   static List<FirewallProbe> of(
       HostDevices host,
       NetworkState state,
-      Peer self,
-      List<Sender> unreachableSenders,
+      Peer self, // its address may be empty
+      List<Sender> unreachableSenders, // the nodes whose packets do not arrive here
       List<Firewall> firewalls) {
     Optional<Device> clusterDevice =
         Optional.of(self.address())
@@ -94,9 +90,9 @@ final class FirewallProbePlan {
   }
 
   /**
-   * Returns the lost probes that indicate a fault. A published port that is open to some clients is
-   * taken to be closed to the others on purpose. If it is open to arbitrary internet clients, only
-   * the probes of the banned clients are excused.
+   * Returns the lost probes that indicate a fault. If a published port is open to some clients, it
+   * is taken to be closed to the others on purpose, so their probes are no fault. If those others
+   * include the internet clients, no lost mesh probe of that port is a fault.
    */
   static List<FirewallProbe> blocked(Collection<FirewallProbe> sent, Set<FirewallProbe> passed) {
     List<FirewallProbe> lost = sent.stream().filter(each -> !passed.contains(each)).toList();
@@ -151,7 +147,7 @@ final class FirewallProbePlan {
     return advertised ? Optional.of(self.address()) : device.firstAddress(ipv6);
   }
 
-  /** Probes only the newest bridge, which is the one that per-bridge rules would miss. */
+  /** Probes only the newest overlay's bridge: firewall rules that list bridges would miss it. */
   private void addOverlayProbe() {
     host.overlayBridges().reversed().stream()
         .flatMap(
@@ -292,7 +288,7 @@ final class FirewallProbePlan {
     }
   }
 
-  /** Takes each service's first port before any second, so that a range crowds out no service. */
+  /** Takes each service's first port before any second, so that each service gets a probe. */
   private List<PortConfig> ports() {
     List<List<PortConfig>> services =
         state.services().values().stream()

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a container's references to secrets and configs: each must be complete, and no two secrets
- * or two configs may have the same target file.
+ * or two configs may have the same target file. A "runtime" target is read by Docker itself.
  */
 final class ReferenceChecks {
   private ReferenceChecks() {}

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 /**
  * All containers, on any node, that Docker Compose has created from a stack's files. Checks that
  * the stack does not run beside them or lose their data, and lists those to stop in a takeover
- * ({@code --take-over}, in which the stack replaces them). The draft is the planned deployment.
+ * ({@code --take-over}, in which the stack replaces them). The draft is the planned deployment,
+ * with one step per service. "May run" means running, or due to restart with its engine.
  */
 record ComposeProject(
     NodeChecks checks, NodeFacts nodes, DraftFindings findings, List<NodeContainer> containers) {
@@ -172,7 +173,7 @@ record ComposeProject(
           nodes.noResponseMessage(silent)
               + ", so containers that the project has there are not stopped");
     }
-    // hidden() is what the deploying user has no right to use.
+    // The deploying user (the author) may lack the right to use volumes outside the stack.
     if (!withAnonymousVolumes().isEmpty() && checks.hiddenFromAuthor().contains(Hidden.VOLUMES)) {
       findings.refuse(subject(), "taking over its anonymous volumes needs the right use:volume");
     }
@@ -202,7 +203,7 @@ record ComposeProject(
     }
   }
 
-  /** Warns if the old name will not resolve, as with Compose 1's underscores or a renamed stack. */
+  /** Warns if the container's name will not resolve to its task, as after Compose 1 or a rename. */
   private void checkName(ServiceStep step, FoundContainer old) {
     ServiceSpec spec = checks.spec(step);
     TaskSpec task = Objects.requireNonNull(spec.taskTemplate());
@@ -220,7 +221,7 @@ record ComposeProject(
                         .formatted(name)));
   }
 
-  /** Warns of files outside volumes. The advice uses the ID, as the name will mean the task. */
+  /** Warns of files outside volumes. Advises by ID, as the name will then refer to the task. */
   private void checkWritableLayer(NodeContainer onNode) {
     FoundContainer container = onNode.container();
     Objects.requireNonNull(nodes.inventories().byNode().get(onNode.node())).files().stream()
@@ -243,7 +244,8 @@ record ComposeProject(
 
   /**
    * Refuses a mount that would start empty where the old container has data, as happens when the
-   * same files are deployed under another project name or from another directory.
+   * same files are deployed under another project name or from another directory. A volume that has
+   * only the old project's name prefix is exempt.
    */
   private void checkMounts(ServiceStep step, NodeContainer onNode) {
     ServiceSpec spec = checks.spec(step);
