@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects this node's conditions, the problems that its heartbeats report: an unavailable Docker
- * Engine, a rejected leader, and those that a check of the host finds, such as a full disk. Not
- * thread-safe; used by the agent only.
+ * Engine, a leader that this node rejects, and those that a check of the host finds, such as a full
+ * disk. Not thread-safe; used only by the agent, the actor that runs this node's tasks.
  */
 final class OwnConditions {
   private static final Logger LOG = LoggerFactory.getLogger(OwnConditions.class);
@@ -92,7 +92,7 @@ final class OwnConditions {
     return isPastEngineGrace;
   }
 
-  /** Recomputes the list and logs changes. Omits network failures while the engine causes them. */
+  /** Recomputes the list and logs changes. Omits network failures while the engine is down. */
   private void recompute() {
     List<NodeCondition> previous = all;
     Stream<NodeCondition> others =

@@ -25,7 +25,7 @@ final class CommandLocks {
   private static final class Group {
     final String mode;
     final List<Waiter> waiters = new ArrayList<>();
-    int size;
+    int size; // its unfinished commands, running or waiting
 
     Group(String mode) {
       this.mode = mode;

@@ -51,6 +51,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       CompletableFuture<CommandResult> answer)
       implements Message {}
 
+  // An entity's reply to a numbered command.
   private record Answered(Decided decided) implements Message {}
 
   private record Sweep() implements Message {}
@@ -75,9 +76,9 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
 
   private final int maxPending;
   private final SequencedSet<ActiveEntity> idle = new LinkedHashSet<>();
-  private final PendingResults pendingResults;
-  private final InitialEntityStates initialStates;
-  private final CreationFastPath creationFastPath;
+  private final PendingResults pendingResults; // completes open answers when closed
+  private final InitialEntityStates initialStates; // spares actors a replay of events
+  private final CreationFastPath creationFastPath; // creates services without an actor
   private final ActorRef<Decided> replyAdapter;
   private final Map<String, ActiveEntity> entities = new HashMap<>();
   private final Map<Long, ActiveEntity> byCommandNumber = new HashMap<>();
@@ -100,8 +101,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
 
   /**
    * Creates the router. An unused entity stays active for up to twice the {@code idleTimeout}.
-   * Commands beyond {@code maxPending} for one entity fail as unavailable. The pending results are
-   * completed when the router stops, and the fast path is told which entities have an actor.
+   * Commands beyond {@code maxPending} for one entity fail as unavailable.
    */
   public static Behavior<Message> create(
       Duration idleTimeout,

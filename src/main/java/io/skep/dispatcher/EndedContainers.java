@@ -61,7 +61,7 @@ final class EndedContainers {
     }
   }
 
-  /** Returns the new statuses to store, given the results of probing the hosts, by task ID. */
+  /** Returns the new statuses to store; {@code findings} says by task ID if the container runs. */
   Map<TaskId, TaskStatus> statusChanges(
       SwarmView view, Map<String, Liveness> findings, long now, Instant time) {
     Map<TaskId, TaskStatus> changes = new HashMap<>();
@@ -98,7 +98,7 @@ final class EndedContainers {
 
   /**
    * Waits longer for a task that should not run twice: a job, or a task that has no published ports
-   * and is not always restarted.
+   * and is not always restarted. A task is "wanted" while its desired state says it should run.
    */
   private Duration exitCodeTimeout(Task task) {
     EndpointSpec endpoint = task.endpoint();

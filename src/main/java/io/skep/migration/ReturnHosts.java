@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The host on which each slot (replica) must start when a migration is undone and the services
- * return to Docker Swarm, according to Skep's volume records.
+ * The host on which each slot (replica) must start when a migration to Skep is undone and the
+ * services return to Docker Swarm. "Saved" is the Docker Swarm as it was before the migration.
  *
  * @param services the saved services, with these hosts in the label {@link DataHosts#LABEL}
  * @param doubts by slot name, why it is uncertain which host has the right data
@@ -39,6 +39,7 @@ public record ReturnHosts(
     return result;
   }
 
+  /** Finds the hosts of a service's slots, and records the problems of those that will run. */
   private void add(String service, SlotHosts slots, SkepState skep) {
     ServiceSpec spec = slots.service().spec();
     SortedMap<Long, String> before = slots.hosts(FoundData.EMPTY);
@@ -80,8 +81,8 @@ public record ReturnHosts(
     }
 
     /**
-     * Returns the host with the slot's data: that of its volumes, or else its previous host. Bind
-     * mounts have no records, so they count as moved only if the slot runs where the label says.
+     * Returns the host with the slot's data: that of its volumes, or else its previous host. Skep
+     * does not track bind mounts, so for them the label's host counts, if the slot runs there.
      */
     String host() {
       Optional<String> labelled = skepService().map(it -> DataHosts.of(it.spec()).get(number));
@@ -93,8 +94,8 @@ public record ReturnHosts(
     }
 
     /**
-     * Returns the records of the volumes that the saved spec mounts. If the slot uses none of them
-     * in Skep, as after a service rename, returns those with an old copy on its previous host.
+     * Returns the volumes that the saved spec mounts and the slot uses in Skep. If there are none,
+     * as after a service rename, returns those that have an old copy on the slot's previous host.
      */
     private List<ListedVolume> volumes() {
       List<ListedVolume> mounted =

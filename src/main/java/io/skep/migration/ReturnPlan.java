@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Plans how to restart each slot (replica) on the host with its data when a migration is undone.
- * Docker Swarm's scheduler ignores volumes, so services with data are scaled to 0, and then up slot
- * by slot while only that slot's node is active.
+ * Plans how to restart each slot (replica) on the host with its data when a migration to Skep is
+ * undone. Docker Swarm's scheduler ignores volumes, so services with data are scaled to 0, and then
+ * up slot by slot while only that slot's node is active.
  *
  * @param replicas the final replica count of each of these services
  * @param incomplete by service, why it gets fewer replicas than it had
@@ -38,11 +38,8 @@ public record ReturnPlan(
   public record Round(String node, SortedMap<String, Long> replicas) {}
 
   /**
-   * Creates the plan.
-   *
-   * @param saved the swarm as it was before it stopped
-   * @param docker Docker Swarm's current services, and the nodes that have rejoined
-   * @param doubts by slot name, why the host of its data is uncertain; these slots are not started
+   * Plans from Docker Swarm's state before the migration ({@code saved}) and now ({@code docker}).
+   * {@code doubts} says by slot name why the data's host is uncertain; such slots are not started.
    */
   public static ReturnPlan of(
       Inventory saved, ImportScope.WholeSwarm scope, Inventory docker, Map<String, String> doubts) {
@@ -55,6 +52,7 @@ public record ReturnPlan(
               Inventory.Service current = docker.services().get(name);
               if (current != null
                   && current.id().equals(slots.service().id())
+                  // A single node needs no plan, unless the data may be on another host.
                   && (saved.nodes().size() > 1
                       || !doubts.isEmpty()
                       || !slots.labelledHosts().values().stream().allMatch(saved::isHostUp))) {
@@ -107,10 +105,7 @@ public record ReturnPlan(
     return all;
   }
 
-  /**
-   * Returns why Docker Swarm would not run a slot on a host, as a clause that follows the host's
-   * name; empty if it would.
-   */
+  /** Returns why Docker Swarm would not run a slot on a host, as a clause like "which is ...". */
   static Optional<String> obstacle(
       ServiceSpec spec, Inventory swarm, String host, Collection<String> earlierSlotHosts) {
     Inventory.Node node = node(swarm, host).orElse(null);
@@ -130,7 +125,6 @@ public record ReturnPlan(
         .map(text -> "which its constraint %s excludes in Docker Swarm".formatted(text));
   }
 
-  /** Returns the node with this host name, preferring one that is not down. */
   static Optional<Inventory.Node> node(Inventory swarm, String host) {
     return swarm.nodes().stream()
         .filter(node -> node.hostname().equals(host))

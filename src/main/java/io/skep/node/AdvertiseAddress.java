@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Determines the address and port that a node advertises from the options of {@code swarm init}.
- * Errors have Docker's messages.
- */
+/** Chooses the address that a node advertises from its options. Errors have Docker's messages. */
 public final class AdvertiseAddress {
   static final int DEFAULT_PORT = 2377;
 

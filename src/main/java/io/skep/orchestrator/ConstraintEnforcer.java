@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Sets the status of tasks on behalf of their node. Rejects a task if its node no longer meets the
- * placement constraints, or has a condition (such as a full disk) that prevents the start. Marks a
- * task as orphaned if its node was removed or has been down for a day.
+ * placement constraints, and withdraws an unstarted one if the node has a condition (such as a full
+ * disk) that prevents the start. Marks a task as orphaned if its node was removed or has been down
+ * for a day. Each command cites the event that caused it, by log index.
  */
 public final class ConstraintEnforcer implements Planner<NodeId> {
   private static final Duration ORPHAN_TIMEOUT = Duration.ofHours(24);
@@ -89,7 +90,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     }
   }
 
-  /** An unstarted task that backs up a volume is also evicted if that is now on another node. */
+  /** Also evicts an unstarted backup task if the volume to back up is now on another node. */
   private static boolean isEvicted(SwarmView view, NodeId id, Node node, Task task) {
     return !node.isDrained()
         && task.isRunnable()
@@ -108,7 +109,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
         before.portStatus());
   }
 
-  /** Marks the task as interrupted, so that it counts neither as an attempt nor as a failure. */
+  /** Marks the task as interrupted, so that it counts neither as a restart nor as a failure. */
   private static TaskStatus orphaned(Instant now, TaskStatus before) {
     return new TaskStatus(
         now,
@@ -124,7 +125,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
     return switch (event.recorded().event()) {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
-      // A change on one node can decide whether most nodes share a condition, which affects all.
+      // A condition that most nodes share blocks none, so a change on one node can affect all.
       case NodeEvent.NodeConditionsChanged changed ->
           after.nodes().entrySet().stream()
               .filter(each -> !each.getValue().value().conditions().isEmpty())
@@ -137,6 +138,7 @@ public final class ConstraintEnforcer implements Planner<NodeId> {
           after.task(new TaskId(event.id())).stream()
               .flatMap(task -> Stream.ofNullable(task.value().nodeId()))
               .collect(Collectors.toSet());
+      // A local volume has changed; check the nodes that may have a backup task for it.
       case DataEvent changed ->
           changed.services().stream()
               .flatMap(service -> new LocalData(before).recordsOf(service).stream())

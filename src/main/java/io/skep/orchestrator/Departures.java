@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports what has become of each task that one service had on a drained node, according to the
  * swarm's state ({@code view}). Runs the service's planner as a dry run to learn why tasks remain.
+ * A slot is one replica, and a canary is a trial task of an update. A task is "wanted" while its
+ * desired state says it should run, and "runnable" if it also has not ended.
  */
 final class Departures {
   private final SwarmView view;
@@ -83,6 +85,7 @@ final class Departures {
         && (ended == null || !ended.isBefore(drain.since()));
   }
 
+  /** Finds the task's replacement on another node, and how far the task's move has come. */
   private TaskProgress departureOf(SlotTasks slot, SlotTask task) {
     List<SlotTask> laterTasks =
         slot.tasks().stream()
@@ -160,7 +163,7 @@ final class Departures {
         : new PhaseAndReason(Phase.STARTING, "");
   }
 
-  /** Returns a message that names the volume left on the node by the task's slot, or "". */
+  /** Returns a message that names a local volume that the task's slot left on the node, or "". */
   private String leftDataMessage(SlotTask task) {
     LocalData data = new LocalData(view);
     String name = task.task().serviceName();
@@ -177,7 +180,7 @@ final class Departures {
         .orElse("");
   }
 
-  /** Whether the slot has local volumes, and its policy is never to start without them. */
+  /** Whether the slot has local volumes ("homes"), and may never start on a node without them. */
   private boolean staysWithData(SlotTask task) {
     return service != null
         && view.dataPolicy(service.spec(), node) instanceof DataPolicy.Never

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a manager-agent session over a blocking {@link MessageChannel}: passes received frames to an
- * actor and writes the actor's frames. {@link FrameStream} does the same over a WebSocket.
+ * Runs a manager's session with a node over a blocking {@link MessageChannel}: passes received
+ * frames to an actor and writes the actor's frames. {@link FrameStream} does so over a WebSocket.
  */
 public final class FrameChannel implements FrameStream.Sender {
   private static final Logger LOG = LoggerFactory.getLogger(FrameChannel.class);
@@ -35,7 +35,7 @@ public final class FrameChannel implements FrameStream.Sender {
   /** Queued frames are written together, up to this size. */
   private static final int WRITE_BATCH_BYTES = 16 << 10;
 
-  /** How long the last frames may take once the session has ended. */
+  /** How long sending the last frames may take once the session has ended. */
   private static final long LINGER_SECONDS = 2;
 
   /**

@@ -21,16 +21,13 @@ import java.util.function.Predicate;
 final class PendingTasks {
   private final Map<TaskId, Versioned<Task>> all = new LinkedHashMap<>();
 
-  /** Each task's position in {@link #all}. {@link #untried} has the due tasks by position. */
+  /** Each task's position in {@link #all}, which orders {@link #untried}, the tasks to try next. */
   private final Map<TaskId, Long> positions = new HashMap<>();
 
   private final Map<Long, TaskId> untried = new TreeMap<>();
   private long nextPosition;
 
-  /**
-   * Tasks that {@link #retryEachRound} has put aside, by the service whose changes trigger their
-   * retry.
-   */
+  /** The deferred tasks, by the service whose changes trigger their retry. */
   private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
@@ -79,18 +76,18 @@ final class PendingTasks {
     return Optional.ofNullable(reasons.get(id)).filter(why -> !why.equals(task(id).status().err()));
   }
 
-  /** Defers the task to the next round; a change of its service or a sibling task starts one. */
+  /** Defers the task to the next round, and requests a round when its service changes. */
   void retryEachRound(TaskId id) {
     markTried(id);
     retryOnChangeOf(id, task(id).serviceId());
   }
 
-  /** Requests a round for a held task when the given service or one of its tasks changes. */
+  /** Requests a round for a deferred task when the given service or one of its tasks changes. */
   void retryOnChangeOf(TaskId id, ServiceId service) {
     held.computeIfAbsent(service, key -> new HashSet<>()).add(id);
   }
 
-  /** Requests a round for a held task at the given time. */
+  /** Requests a round for a deferred task at the given time. */
   void retryAt(TaskId id, Instant time) {
     deadlines.put(id, time);
   }
@@ -127,7 +124,7 @@ final class PendingTasks {
     return due;
   }
 
-  /** Adjusts to a jump of the wall clock; {@code moved} has the tasks with their adjusted times. */
+  /** Follows a jump of the wall clock, given the tasks with their shifted times. */
   void onClockJump(Duration step, Map<TaskId, Versioned<Task>> moved) {
     all.replaceAll(moved::getOrDefault);
     deadlines.replaceAll((_, time) -> time.plus(step));

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 
 /**
  * Repeats a past scheduling decision in order to explain it. Rebuilds the scheduler's state from
- * the event log, and adds the tasks that were placed earlier in the same round.
+ * the event log, and adds the tasks that were placed earlier in the same round. A round is
+ * identified by {@code seen}, the index of the last event that the scheduler knew.
  *
  * <p>The result is exact except for two things that the log does not show: an earlier placement of
  * the round that was refused because its task had to stop; and, if the leader changed in the
@@ -33,7 +34,7 @@ public final class PlacementReplay {
     this.schedulingRound = round(assigned, event);
   }
 
-  /** Events of early releases record no round; assumes that the scheduler knew all earlier ones. */
+  /** Old events record no round; then assumes that the scheduler knew all preceding events. */
   private static SchedulingRound round(LoggedEvent assigned, TaskAssigned event) {
     SchedulingRound known = event.round();
     return known == null ? new SchedulingRound(assigned.index() - 1, 0) : known;
@@ -41,10 +42,10 @@ public final class PlacementReplay {
 
   /** Access to the swarm's state (a view) before the round, and to the event log after it. */
   public interface History {
-    /** Returns a view without events after this index or this time. It may be older, or empty. */
+    /** Returns any view, even an empty one, that has no events after this index or this time. */
     SwarmView before(long index, Instant time);
 
-    /** Returns all events after an index, in order; read until the end of the round. */
+    /** Returns all events after an index, in order; the replay stops at the end of the round. */
     Iterator<LoggedEvent> after(long index);
   }
 
@@ -68,7 +69,7 @@ public final class PlacementReplay {
     Map<Integer, LoggedEvent> earlier = new TreeMap<>();
     while (log.hasNext()) {
       LoggedEvent next = log.next();
-      if (next.index() <= schedulingRound.seen()) { // the scheduler knew this event
+      if (next.index() <= schedulingRound.seen()) {
         view = view.apply(next);
         scheduler.applyEvents(view, List.of(next));
       } else if (!collectEarlier(next, earlier)) {
@@ -79,7 +80,7 @@ public final class PlacementReplay {
     Instant now = Optional.ofNullable(event.status().timestamp()).orElse(Instant.EPOCH);
     TaskId id = new TaskId(assigned.id());
     Optional<Task> pending = view.task(id).map(Versioned::value);
-    // Earlier releases ignored local volumes; if the chosen node does not fit, do the same.
+    // If the chosen node does not fit, ignore local volumes (by TaskGroup), as old releases did.
     return pending
         .map(task -> scheduler.explain(task, now))
         .filter(
@@ -87,7 +88,7 @@ public final class PlacementReplay {
         .or(() -> pending.map(task -> scheduler.explain(TaskGroup.of(task), now)));
   }
 
-  /** Collects a task with an earlier turn (position) in the same round; false once that is over. */
+  /** Collects an assignment with an earlier turn in this round; false once the round is over. */
   private boolean collectEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
     if (!(next.recorded().event() instanceof TaskAssigned other)) {
       return true;

@@ -65,7 +65,7 @@ public final class RestartBackoff {
     return start(waiting.value(), isServiceUpdatedSince(view, waiting));
   }
 
-  /** Like {@link #earliestStart}, for messages, whose callers lack the task's log index. */
+  /** Like {@link #earliestStart}, but estimated without the task's log index; for messages. */
   static @Nullable Instant expectedStart(SwarmView view, Task task) {
     return start(
         task,
@@ -93,7 +93,7 @@ public final class RestartBackoff {
         .map(delay -> "restarts are slowed to one in " + delay.toSeconds() + " s" + next);
   }
 
-  /** Compares log indexes: that of the service's last spec change with the task's creation. */
+  /** Whether the service's spec changed after the task was created, by their event log indexes. */
   private static boolean isServiceUpdatedSince(SwarmView view, Versioned<Task> task) {
     return view.service(task.value().serviceId())
         .filter(service -> service.desiredIndex() > task.createdIndex())
@@ -107,7 +107,7 @@ public final class RestartBackoff {
   }
 
   /**
-   * Whether the slot has been in a crash loop for long enough. With a limit of attempts in a
+   * Whether the slot has crash-looped for long enough. If the policy limits the attempts in a
    * window, the loop must span that window, so that the backoff does not delay reaching the limit.
    */
   private static boolean isCrashLooping(
@@ -131,6 +131,7 @@ public final class RestartBackoff {
       }
       nextRestart = restart;
     }
+    // A full history has dropped its oldest restarts, so the loop may be older than it shows.
     return restarts.size() >= Math.max(RestartHistory.MAX_RESTARTS, policy.attemptLimit() + 1);
   }
 }

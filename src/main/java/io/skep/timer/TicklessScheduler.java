@@ -53,7 +53,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
 
   /** Repeats a task at a fixed rate, until it throws. Runs do not overlap. */
   @Override
-  @SuppressWarnings("deprecation") // Pekko's scheduleAtFixedRate calls it
+  @SuppressWarnings("deprecation") // Pekko's scheduleAtFixedRate calls this method
   public Cancellable schedule(
       FiniteDuration initialDelay,
       FiniteDuration interval,

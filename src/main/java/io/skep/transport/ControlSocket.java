@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Either end of a TLS connection to a manager's control port. If ALPN selects {@link
- * #CHANNEL_PROTOCOL}, the connection is a channel: each message is a four-byte length followed by
- * its content. Otherwise the connection carries HTTP.
+ * Either end of a TLS connection to a manager's port for requests between nodes. If ALPN selects
+ * {@link #CHANNEL_PROTOCOL}, the connection is a channel: each message is a four-byte length
+ * followed by its content. Otherwise the connection carries HTTP.
  */
 final class ControlSocket implements MessageChannel {
   private static final Logger LOG = LoggerFactory.getLogger(ControlSocket.class);
@@ -104,7 +104,7 @@ final class ControlSocket implements MessageChannel {
     return tcp.getInetAddress().getHostAddress();
   }
 
-  /** The raw socket. Usable after a response, because TLS never reads past its current record. */
+  /** The raw socket. It can bypass TLS after a response, as TLS never reads past its record. */
   Socket tcp() {
     return tcp;
   }

@@ -12,20 +12,20 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The routes for joining and for renewing certificates. A follower forwards a join request to the
- * leader, since the token in it is sufficient. It does not forward renewals: a node must contact
- * the leader itself, because it is authenticated by its TLS certificate.
+ * The node-to-node ("control") routes for joining and for renewing certificates. A follower
+ * forwards a join request to the leader, since the token in it is sufficient. A node must send a
+ * renewal to the leader itself, because the node is authenticated by its TLS certificate.
  */
 public final class JoinRoutes {
   public static final String CA_PATH = "/control/v1/ca";
   public static final String JOIN_PATH = "/control/v1/join";
 
-  static final String REJOIN_PATH = "/control/v1/rejoin";
+  static final String REJOIN_PATH = "/control/v1/rejoin"; // renews an invalid certificate by token
   static final String RENEW_PATH = "/control/v1/renew";
-  static final String POLICY_PATH = "/control/v1/certificate";
+  static final String POLICY_PATH = "/control/v1/certificate"; // the role and CA a node needs
   static final String MANAGERS_PATH = "/control/v1/managers";
 
-  /** A query parameter: the log index of the last node removal that the caller knows. */
+  /** Query parameter: the log index of the last node removal that the caller has seen. */
   static final String KNOWN_INDEX_PARAM = "known";
 
   private static final int MISDIRECTED_REQUEST = 421;

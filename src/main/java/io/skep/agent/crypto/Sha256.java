@@ -11,7 +11,6 @@ import java.security.NoSuchAlgorithmException;
 public sealed interface Sha256 extends AutoCloseable {
   int HASH_BYTES = 32;
 
-  /** Returns an implementation that uses OpenSSL if the host has it, and otherwise the JDK. */
   static Sha256 create() {
     return Libcrypto.isPresent() ? new OpenSslDigest() : new JdkDigest();
   }

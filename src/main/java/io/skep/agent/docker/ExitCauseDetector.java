@@ -98,7 +98,7 @@ final class ExitCauseDetector {
         container.at("/State/ExitCode").asInt() != 0
             && (container.at("/State/OOMKilled").asBoolean()
                 || hasAction(events, "oom")
-                || OomRecords.wasKilled(container.path("Id").asText()));
+                || OomRecords.wasKilled(container.path("Id").asText())); // systemd's journal
     long limit = container.at("/HostConfig/Memory").asLong();
     return killed
         ? Optional.of(new Ending(Kind.OUT_OF_MEMORY, null, limit > 0 ? limit : null))
@@ -109,7 +109,6 @@ final class ExitCauseDetector {
     return events.stream().anyMatch(event -> action.equals(event.path("Action").asText()));
   }
 
-  /** Returns the events of a container since it last started. */
   private static List<JsonNode> eventsOfLastRun(List<JsonNode> events, String id) {
     List<JsonNode> run = new ArrayList<>();
     for (JsonNode event : events) {
@@ -123,7 +122,7 @@ final class ExitCauseDetector {
     return run;
   }
 
-  /** Whether the time precedes the engine's start; false if the clock is now before that start. */
+  /** Whether the time precedes the engine's start; false if the clock was set back before that. */
   private boolean isBeforeEngineStart(Instant finishedAt) {
     return api.find("/networks/bridge")
         .map(bridge -> Instant.parse(bridge.path("Created").asText()))

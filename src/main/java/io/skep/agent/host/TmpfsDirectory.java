@@ -29,7 +29,7 @@ public final class TmpfsDirectory {
     this.root = root;
   }
 
-  /** Returns the directory {@code skep/OWNER} in the first candidate that is a writable tmpfs. */
+  /** Returns {@code skep/<owner>} in the first of the candidates that is a writable tmpfs. */
   public static TmpfsDirectory find(String owner) {
     return new TmpfsDirectory(
         CANDIDATES.stream()
@@ -97,7 +97,6 @@ public final class TmpfsDirectory {
     }
   }
 
-  /** Deletes all subdirectories except those with these names. */
   public synchronized void retainOnly(Set<String> names) {
     deleteIf(name -> !names.contains(name));
   }

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One run of the image cleanup: checks the disk usage and removes the images that the {@link
- * CleanupRule} chooses. Only images in the ledger, the list of this node's own pulls and transfers,
- * are candidates. Methods block.
+ * CleanupRule} chooses. Only images in the ledger ({@code pulledImages}), the list of this node's
+ * own pulls and transfers, are candidates. Methods block.
  */
 record CleanupRound(
     ImageCleanupSettings settings,
@@ -65,7 +65,7 @@ record CleanupRound(
     }
   }
 
-  /** Records new images that Skep copied here by ID ("pinned"); returns the image IDs in use. */
+  /** Adds the images that Skep copied here and tagged ("pinned"); returns the IDs in use. */
   private Set<String> updateLedger(Instant now) {
     Set<String> inUse = store.inUse();
     store.pinned().stream()
@@ -87,7 +87,7 @@ record CleanupRound(
       throws IOException, InterruptedException {
     Map<String, String> parents = store.parents();
     List<Candidate> remaining = candidates(Set.copyOf(parents.values()), inUse);
-    int untrackedCount = Math.max(0, parents.size() - remaining.size());
+    int untrackedCount = Math.max(0, parents.size() - remaining.size()); // not in the ledger
     Set<String> needed =
         new HashSet<>(
             swarm.neededImageIds(
@@ -138,7 +138,7 @@ record CleanupRound(
     return all;
   }
 
-  /** Removes an image; returns false if something has started to need it since it was chosen. */
+  /** Removes an image, unless a service or starting task needs it by now, or it has changed. */
   private boolean remove(Candidate chosen) throws IOException, InterruptedException {
     LocalImage image = chosen.image();
     images.removalGate().beginRemoval(image);

@@ -46,7 +46,6 @@ public final class NodeTransfers implements AutoCloseable {
     this.carriers = List.copyOf(carriers);
   }
 
-  /** Returns an instance for a node that neither sends nor receives. */
   public static NodeTransfers none() {
     return new NodeTransfers(_ -> new Socket(), List.of());
   }
@@ -65,7 +64,7 @@ public final class NodeTransfers implements AutoCloseable {
             carrier == null
                 ? "it does not support this kind of transfer"
                 : "it has too many transfers";
-        // Ended with an error, which is transient if there are only too many transfers.
+        // No bytes, ended with an error, which is transient if there are too many transfers.
         return CompletableFuture.completedFuture(
             new AgentAnswer.Transferred(0, 0, 0, true, reason, carrier != null));
       }

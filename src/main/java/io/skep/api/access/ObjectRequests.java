@@ -19,9 +19,10 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Determines the permissions for writes to nodes, the swarm, networks, secrets and configs, and
- * describes each change for a second user who may have to approve it. A payload is a secret or a
- * config. A request with {@link Effect#BY_ENGINE} is carried out by the Docker Engine.
+ * Determines the permissions ("actions") for writes to nodes, the swarm, networks, secrets and
+ * configs, and describes each change for a second user who may have to approve it. A payload is a
+ * secret or a config. {@code actionsOn...} returns the route's usual permissions for an object, and
+ * {@code requiring} adds more. With {@link Effect#BY_ENGINE}, the Docker Engine does the write.
  */
 final class ObjectRequests {
   private ObjectRequests() {}
@@ -37,7 +38,7 @@ final class ObjectRequests {
         .needsNoApprovalIf(old.equals(requested));
   }
 
-  /** Moving local volumes needs read access to all services: it may stop, or name, any task. */
+  /** Moving local volumes needs read access to all services: a move may stop or list any task. */
   static RequestActions moveVolumes(RequestContext context) throws IOException {
     return context
         .actionsOn(context.resolveObject())
@@ -72,7 +73,7 @@ final class ObjectRequests {
           .requiring(
               RequiredActions.toChange(
                   NetworkRoutes.find(context.view(), network.id()).value().spec()));
-    } catch (ApiException missing) {
+    } catch (ApiException missing) { // not in the swarm, but maybe on the local engine
       return context
           .actionsOnMissing(missing)
           .requiring(RequiredActions.toChangeLocalNetwork(null));
@@ -92,8 +93,8 @@ final class ObjectRequests {
   }
 
   /**
-   * Only the labels of a secret or config can change. The approval names the object as the request
-   * body does, although the handler may reject that name.
+   * Only the labels of a secret or config can change. The approver is shown the name from the
+   * request body, although the handler may reject that name.
    */
   static RequestActions updatePayload(RequestContext context, PayloadKind<?> kind)
       throws IOException {

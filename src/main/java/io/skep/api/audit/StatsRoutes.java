@@ -63,7 +63,7 @@ public final class StatsRoutes {
           new LinkedBlockingQueue<>(MAX_QUEUED_QUERIES),
           Thread.ofPlatform().daemon().name("stats").factory());
 
-  private final ManagerGate gate;
+  private final ManagerGate gate; // refuses requests unless this is an up-to-date manager
   private final Supplier<Optional<AuditSource>> audit; // the event history; empty without a swarm
 
   public StatsRoutes(SwarmLifecycle lifecycle, Supplier<Optional<AuditSource>> audit) {
@@ -79,7 +79,7 @@ public final class StatsRoutes {
     AuditSource source = audit.get().orElseThrow(gate::notManagerError);
     EventRange range = EventRange.of(request, source.lastIndex().getAsLong());
     EventVisibility visibility = ClientVisibility.of(request, gate.activeSwarm());
-    request.requireConnected(); // Starts watching for a disconnect.
+    request.requireConnected(); // The first call also starts watching for a disconnect.
     try {
       return CompletableFuture.supplyAsync(
           () -> {
@@ -129,7 +129,7 @@ public final class StatsRoutes {
     };
   }
 
-  /** Expands an ID prefix. A name stays, because it selects every service that has had it. */
+  /** Expands an ID prefix. A name is not resolved: it selects every service that has had it. */
   private static String resolveService(
       AuditSource source, EventVisibility visibility, String nameOrId) {
     return new HistoryLookup(

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The routes by which nodes report that the address of their host has changed. */
+/** The routes by which nodes report a new host address; {@code self} describes this manager. */
 public record AddressChangeRoute(
     LocalManager manager,
     SwarmState self,
@@ -46,13 +46,10 @@ public record AddressChangeRoute(
   /** The status if another live host has this node's identity, as a cloned machine does. */
   public static final int DUPLICATE = 409;
 
-  /** The status if another host has the node's agent session, but is not known to be alive. */
+  /** The status if another host is connected as this node, but is not known to be alive. */
   public static final int UNDECIDED = 423;
 
-  /**
-   * The request: a node's new IP address and, used only for managers, the host and port of its Raft
-   * server and of its control port.
-   */
+  /** A node's new IP address and, for managers only, its Raft and control host:port. */
   public record Moved(String address, String raft, String control) {
     public static Moved to(SwarmState state) {
       return new Moved(state.advertiseAddress(), state.raftAddress(), state.controlAddress());
@@ -71,7 +68,7 @@ public record AddressChangeRoute(
     }
   }
 
-  /** The response to {@link #ADDRESS_PATH}. */
+  /** The response to {@link #ADDRESS_PATH}: a mere acknowledgement. */
   public record Noted(boolean noted) {}
 
   /** The response to {@link #CHECK_PATH}: whether the swarm has these addresses already. */
@@ -88,7 +85,7 @@ public record AddressChangeRoute(
         .with("POST", CHECK_PATH, Access.MEMBER, this::check);
   }
 
-  /** Whether this manager's view and Raft group have these addresses for a node. */
+  /** Whether this manager's swarm state and Raft group have these addresses for a node. */
   public static boolean isRecorded(LocalManager manager, NodeId id, Moved addresses) {
     Node node = manager.view().current().node(id).map(Versioned::value).orElse(null);
     if (node == null || !addresses.address().equals(node.status().address())) {
@@ -137,7 +134,7 @@ public record AddressChangeRoute(
                             }));
   }
 
-  /** Checks the caller. The leader has no agent session, so its own ID is checked by address. */
+  /** Checks the caller. A request with the leader's own ID must have the leader's address. */
   private CompletionStage<SessionHolders.Outcome> verify(
       NodeId id, Moved addresses, String remoteAddress) {
     if (id.equals(self.nodeId())) {

@@ -34,7 +34,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
                                 new ImageQueries(swarm, principal), images.withFacts(facts))));
   }
 
-  /** Resolves tags with the service's stored registry login, where the client's was refused. */
+  /** Where a registry refused the client, gets the digest with the service's stored credentials. */
   private StackImages withStoredLogins(StackImages images) {
     Map<String, StackOptions.Resolved> resolved = new HashMap<>();
     images
@@ -50,9 +50,8 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
     return images.withDigests(resolved);
   }
 
-  /** Asks the nodes which of the images they have. */
   CompletionStage<ImageFacts> findOnNodes(List<String> names, List<NodeId> nodes) {
-    AgentQuestion find = new AgentQuestion.FindImages(names); // "Asked" pairs a node with a query.
+    AgentQuestion find = new AgentQuestion.FindImages(names);
     return new ImageQueries(swarm, principal)
         .ask(nodes.stream().map(node -> new NodeQuery(node, find)).toList())
         .thenApply(
@@ -71,6 +70,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
     return image.id().matches("sha256:[0-9a-f]{64}");
   }
 
+  /** Has nodes test whether they could pull each image, with each login (registry credentials). */
   private CompletionStage<StackImages> queryRegistries(
       ImageQueries imageQueries, StackImages images) {
     Map<String, List<NodeQuery>> byService = new HashMap<>();
@@ -100,6 +100,7 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
               Map<String, List<ImageFacts.RegistryResponse>> responses = new HashMap<>();
               byService.forEach(
                   (service, queries) -> {
+                    // There are no answers if the leader runs a release that lacks these queries.
                     for (NodeQuery each : answers.isEmpty() ? List.<NodeQuery>of() : queries) {
                       if (answers.get(all.indexOf(each))
                           instanceof AgentAnswer.RegistrySaid(String error)) {

@@ -7,7 +7,6 @@ import io.skep.api.http.ApiRequest;
 import io.skep.api.http.ApiResponse;
 import io.skep.api.http.Handler;
 import io.skep.entity.node.ManagerStatus;
-import io.skep.journal.SwarmJournal;
 import io.skep.leader.LeaderCommands;
 import io.skep.model.NodeId;
 import io.skep.raft.Managers;
@@ -25,15 +24,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Routes API requests to the leader: this manager, or another one through its control port (the
- * port for requests between nodes). The view is this manager's copy of the swarm state.
+ * port for requests between nodes). The journal is the replicated event log, and the view is this
+ * manager's copy of the swarm state. A read first waits until the view has the leader's last event.
  */
 public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private static final int UNAVAILABLE = 503;
 
-  /**
-   * How long requests wait if this is the only manager. Higher than the configured limit, because
-   * the journal may open slowly while the host boots.
-   */
+  /** The longer wait on a sole manager, whose journal may open slowly while the host boots. */
   private static final Duration SOLE_MANAGER_TIMEOUT = Duration.ofSeconds(30);
 
   static final String NO_LEADER =
@@ -44,18 +41,18 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
 
   private final Managers managers;
   private final LiveView view;
-  private final LeaderCommands commands;
-  private final ForwardedRequest forwardedRequest;
+  private final LeaderCommands commands; // accepts commands only on the leader
+  private final ForwardedRequest forwardedRequest; // sends requests to the leader
   private final ReadIndexWait readIndexWait;
   private final Journal journal;
   private final Duration leaderTimeout;
-  private final LeaderWaitBudget leaderWait;
+  private final LeaderWaitBudget leaderWait; // runs out after too long without a leader
   private final LeaderForwarder forwarder;
   private final LinearizableReads linearizableReads;
   private final InFlightRequests openRequests = new InFlightRequests();
   private final InFlightRequests openWrites = new InFlightRequests();
 
-  /** The history is searched for the result of a request whose leader has failed. */
+  /** {@code history} is searched for the result of a request whose leader has failed. */
   public LeaderRoute(
       Managers managers,
       LiveView view,
@@ -133,7 +130,6 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     return System.nanoTime() + (isSoleManager() ? SOLE_MANAGER_TIMEOUT : leaderTimeout).toNanos();
   }
 
-  /** The state of this manager's journal. */
   public interface Journal {
     /** Why no write through this manager can succeed right now; empty if writes may be possible. */
     Optional<String> writeProblem();
@@ -143,7 +139,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     /** The index of the last event that this manager has. */
     long lastIndex();
 
-    /** See {@link SwarmJournal#lastIndexIfLeader()}. */
+    /** The last event's index if this manager is confirmed to be the leader; otherwise empty. */
     CompletionStage<OptionalLong> lastIndexIfLeader();
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class IncomingRequest {
   private final ApiPeer peer;
   private final MessageInput input;
-  private final Duplex client;
+  private final Duplex client; // the client's connection
   private final RequestBody bodyReader;
   private RequestHead head;
   private RequestTarget target;
@@ -162,7 +162,7 @@ public final class IncomingRequest {
             .collect(Collectors.joining("&")));
   }
 
-  /** Replaces the client's headers about a second user's approval with this one, if not null. */
+  /** Sets the internal header that states a second user's approval; drops forged ones. */
   public void setApproval(@Nullable ApprovalHeader approval) {
     if (approval != null
         || head.headers().value(ApprovalHeader.NAME).isPresent()
@@ -197,6 +197,7 @@ public final class IncomingRequest {
     readRights = rights;
   }
 
+  /** Passes on work that the authorization filter has done, so that the handler can reuse it. */
   public void attach(ApiRequest.Attachment forHandler) {
     attachment = forHandler;
   }
@@ -222,7 +223,7 @@ public final class IncomingRequest {
     return !endListeners.isEmpty();
   }
 
-  /** Records that the request has already been written to the event log. */
+  /** Notes that the request is already in the audit log, so that it is not logged twice. */
   public void markRecorded() {
     recorded = true;
   }

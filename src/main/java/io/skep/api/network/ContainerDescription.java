@@ -23,7 +23,7 @@ final class ContainerDescription {
 
   /**
    * Moves an endpoint's aliases into a driver option, so that the engine stores them but does not
-   * resolve them, because it knows only the containers of its own node.
+   * resolve them: the engine knows only the containers of its own node.
    */
   static void stashAliases(ObjectNode endpoint, List<String> aliases) {
     endpoint.remove("Aliases");
@@ -33,7 +33,7 @@ final class ContainerDescription {
     }
   }
 
-  /** Returns the settings that a client would send to re-create an endpoint of the engine. */
+  /** Returns the part of an endpoint that a client would send to create the endpoint again. */
   static ObjectNode settings(JsonNode endpoint) {
     ObjectNode settings = endpoint.deepCopy();
     settings.retain("IPAMConfig", "Links", "DriverOpts", "GwPriority");
@@ -91,7 +91,7 @@ final class ContainerDescription {
     }
   }
 
-  /** Gives the endpoint the swarm's name, unless one of a local network has that name. */
+  /** Renames the endpoint to its swarm network, unless a local network's endpoint has that name. */
   private static void rename(ObjectNode container, ObjectNode endpoints, Backing network) {
     if (!endpoints.has(network.swarmName())) {
       endpoints.set(network.swarmName(), endpoints.remove(network.name()));
@@ -102,6 +102,7 @@ final class ContainerDescription {
     }
   }
 
+  /** If Skep has set its own DNS server in the container, shows the user's servers instead. */
   private static void showNameServers(ObjectNode container, List<Backing> backingNetworks) {
     JsonNode labels =
         container.has("Config") ? container.at("/Config/Labels") : container.path("Labels");

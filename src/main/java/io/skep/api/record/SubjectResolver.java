@@ -96,7 +96,7 @@ final class SubjectResolver {
   Optional<Subject> swarmNetwork(String nameOrId) {
     return view().stream()
         .flatMap(view -> view.shared().networks().entrySet().stream())
-        .filter(each -> !each.getValue().value().spec().predefined())
+        .filter(each -> !each.getValue().value().spec().predefined()) // not host or bridge
         .map(each -> Subject.named(each.getValue().value().name(), each.getKey().value()))
         .filter(
             it ->

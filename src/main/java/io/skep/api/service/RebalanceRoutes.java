@@ -47,6 +47,7 @@ public record RebalanceRoutes(ManagerGate gate) {
                     .submit(QueryPools.Kind.PLANS, request, () -> rebalance(request))));
   }
 
+  /** Plans and starts an update for each named service, or else for all that are allowed. */
   private ApiResponse rebalance(ApiRequest request) {
     ActiveSwarm swarm = gate.activeSwarm();
     SwarmView initialView = swarm.view().current();
@@ -96,7 +97,7 @@ public record RebalanceRoutes(ManagerGate gate) {
                         .put("from", names.node(move.from()))
                         .put("to", names.node(move.to())));
         for (Rebalancing.Move move : plan.moves()) {
-          if (!move.leftBehind().isEmpty()) {
+          if (!move.leftBehind().isEmpty()) { // local volumes that stay on the old node
             result
                 .withArrayProperty("warnings")
                 .add(
@@ -107,7 +108,7 @@ public record RebalanceRoutes(ManagerGate gate) {
                         + LeftData.describe(move.leftBehind()));
           }
         }
-        view = plan.viewAfter(); // the next plan builds on this one
+        view = plan.viewAfter(); // the simulated state, on which the next plan builds
       }
     }
     return ApiResponse.json(200, ApprovalHeader.markIfApprovalNeeded(request, result));
@@ -119,7 +120,7 @@ public record RebalanceRoutes(ManagerGate gate) {
         .values().stream().filter(id -> !allowedIds.isArray() || ids.contains(id.value())).toList();
   }
 
-  /** Runs the command. Returns the reason if rejected, so that other services can proceed. */
+  /** Runs the command. Returns a refusal instead of throwing, so that other services proceed. */
   private static Optional<String> update(
       ActiveSwarm swarm, ServiceId id, ServiceCommand command, Meta meta) {
     CommandResult result = ApiException.await(swarm.commands().service(id, command, meta));

@@ -82,6 +82,7 @@ public record HostsRoute(
   }
 
   private static Optional<String> unavailableReason(ApiRequest request, SwarmView view) {
+    // The client may ask for the state "as of" a past time.
     if (AsOf.of(request.query(), request.headers()).isPresent()) {
       return Optional.of("it is measured only for the present");
     }

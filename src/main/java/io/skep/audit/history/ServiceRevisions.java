@@ -19,15 +19,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a service's revisions on demand, as of a view (snapshot) of the swarm. May read from disk.
- * History retention may have moved old events to an archive, or erased their content.
+ * Reads a service's revisions (numbered specs) on demand, as of a view (snapshot) of the swarm. May
+ * read from disk. Retention may have archived old events, or erased their content ("emptied").
  *
  * <p>A series is a run of automatic updates of one kind, such as scheduled runs or scalings. Their
  * events are "marked" with their revision number and the start of the series, so a series of any
  * length costs only a few reads. Other revision numbers are found by counting events.
  */
 public final class ServiceRevisions {
-  /** Unmarked automatic updates must be read one by one, so a page ends after this many. */
+  /** Runs and scalings that lack a mark must be read one by one, so a page ends after this many. */
   static final int MAX_UNMARKED_PER_PAGE = 2_000;
 
   /** Up to this revision, counting from the first event is fast enough. */
@@ -99,7 +99,6 @@ public final class ServiceRevisions {
     return find(revision).map(this::read);
   }
 
-  /** Returns the event that created a revision; empty like {@link #get}. */
   Optional<LoggedEvent> eventOf(long revision) {
     return find(revision).flatMap(position -> eventsFrom(position.sequenceNr()).findFirst());
   }
@@ -120,7 +119,7 @@ public final class ServiceRevisions {
     return found.or(() -> new RevisionCursor(events, lowestSequenceNr, newest).find(revision));
   }
 
-  /** Finds a revision inside a series. Each marked event shows how far to skip ahead at least. */
+  /** Finds a marked revision. No event creates two revisions, so skipping never overshoots. */
   private Optional<Position> findMarked(long revision) {
     long number = revision;
     while (number <= newest.sequenceNr()) {
@@ -181,11 +180,11 @@ public final class ServiceRevisions {
     return oldest;
   }
 
-  /** The revisions from {@code first} to {@code last}, which follow {@code before}. */
+  /** The revisions from {@code first} to {@code last}, and the one that precedes them. */
   private record Span(@Nullable Position before, long first, Position last) {}
 
   /**
-   * Returns at most {@code limit} entries with the newest revisions below {@code before}. With
+   * Returns at most {@code limit} entries with the newest revisions below the given one. With
    * {@code collapse}, a series of runs or scalings is one entry.
    */
   public RevisionPage page(long before, int limit, boolean collapse) {
@@ -261,11 +260,12 @@ public final class ServiceRevisions {
                     "the retention has just removed revision " + position.revision()));
   }
 
-  /** Stops at an erased event, as the many events after it cannot belong to the revision. */
+  /** Stops at an emptied event, as the many events after it cannot belong to the revision. */
   private Stream<StoredEvent> eventsUntilEmptied(long sequenceNr) {
     return events.from(sequenceNr).takeWhile(event -> !event.isEmptied());
   }
 
+  /** Returns the last earlier revision that changed the rollback target; 0 if it is archived. */
   private long lastChangeBefore(Position position) {
     RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, position);
     Optional<Position> at = cursor.backTo(position.revision() - 1);

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Reads a timeline from the event log, newest page first, as one client may see it.
+ * Reads a timeline from the event log, newest page first, as one client may see it. An event is
+ * "routine" if it is of no interest to somebody who looks for the cause of an incident.
  *
  * @param views returns the view (the swarm's state) after an event index, given an earlier view
  * @param visibility filters and redacts events for the client
@@ -36,11 +37,8 @@ public record TimelineReader(
   private static final int MAX_TEXT_CHARS = 500;
 
   /**
-   * An event described for people.
+   * An event for people: {@code by} did {@code what} to {@code subject}.
    *
-   * @param by who caused the event
-   * @param subject the object that the event is about
-   * @param what a description of the event
    * @param series a grouping key, equal for repeats of the same failure
    * @param routine how many routine events were skipped between the previous entry and this one
    */

@@ -123,7 +123,7 @@ final class WebhookSender implements Runnable {
         .map(Versioned::value);
   }
 
-  /** Empty if the key that decrypts the signing secret was destroyed, as it is on removal. */
+  /** Empty without a webhook, or if removing the subscription has destroyed its secret's key. */
   private Optional<Target> target(Subscription subscription) {
     Webhook webhook = subscription.spec().webhook();
     SealedBytes secret = subscription.secret();
@@ -149,7 +149,7 @@ final class WebhookSender implements Runnable {
     acknowledged = Math.max(acknowledged, progress.cursor());
     try {
       if (progress.stopped() != null) {
-        changed.acquire();
+        changed.acquire(); // delivery is stopped; wait until the subscription changes
       } else if (progress.redelivering()) {
         redeliver(target.endpoint(), progress.undelivered());
       } else {
@@ -201,7 +201,7 @@ final class WebhookSender implements Runnable {
     }
   }
 
-  /** Sends each undelivered event once, and stops at the first failure. */
+  /** Sends each event whose retry period ran out once more; stops at the first failure. */
   private void redeliver(Endpoint endpoint, List<Undelivered> undelivered)
       throws InterruptedException, ExecutionException {
     List<Long> delivered = new ArrayList<>();
@@ -216,7 +216,7 @@ final class WebhookSender implements Runnable {
   }
 
   private Attempt send(Endpoint endpoint, LoggedEvent event) throws InterruptedException {
-    // Waiting for an event that already exists ignores an interrupt, so check here.
+    // await() ignores an interrupt if the event exists already, so check here.
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 /**
  * Sends events to the webhooks of all subscriptions while this node is the leader, on one virtual
  * thread each. Events are read from the log as they are sent, so a slow endpoint delays no other
- * and needs no buffer. The next leader continues from the cursors in the log. Thread-safe.
+ * and needs no buffer. The next leader continues from each stored cursor (log index). Thread-safe.
  */
 public final class Webhooks {
   /** The dependencies of the senders; the decrypter is for the signing secrets. */
@@ -61,14 +61,12 @@ public final class Webhooks {
     this.context = context;
   }
 
-  /** Starts sending; called when this node becomes the leader. */
   public synchronized void start() {
     isLeader = true;
     SwarmView view = context.view().addListener(listener);
     view.shared().subscriptions().keySet().forEach(id -> reconcile(id, view));
   }
 
-  /** Stops sending; called when this node is no longer the leader. */
   public synchronized void stop() {
     isLeader = false;
     context.view().removeListener(listener);
@@ -81,7 +79,7 @@ public final class Webhooks {
     Meta meta = context.meta();
     CompletableFuture<?>[] all =
         context.view().current().shared().subscriptions().keySet().stream()
-            // Acknowledges nothing new, but has the batched acknowledgements stored at once.
+            // Index 0 acknowledges nothing new; "true" stores the batched acknowledgements at once.
             .map(id -> context.commands().subscription(id, new Acknowledge(0, true), meta))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture<?>[]::new);

@@ -16,10 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites a build to use base images that the same command has just built. So far those images
+ * Rewrites a build to use base images that the same CLI command has just built. So far those images
  * have only temporary build tags, and their regular names still point to the previous version.
  *
- * @param tags the build tag of each such image, by its short (familiar) name
+ * @param tags the build tag of each such image, by its short name, without "docker.io/library/"
  */
 record BaseImages(Map<String, String> tags) {
   private static final Pattern ARG = Pattern.compile("(?im)^[ \\t]*ARG[ \\t]+(.*)$");
@@ -32,8 +32,8 @@ record BaseImages(Map<String, String> tags) {
           "(?im)(^(?:\\xEF\\xBB\\xBF)?[ \\t]*FROM(?:[\\s\\\\]+--\\S+)*[\\s\\\\]+|--from=|--mount=\\S*?\\bfrom=)([^\\s,]+)");
 
   /**
-   * Rewrites a service's {@code build}, and writes a changed Dockerfile to {@code copy}. Build
-   * arguments without a value take it from {@code variables}.
+   * Rewrites a Compose service's {@code build}, and writes a changed Dockerfile to {@code copy}.
+   * Build arguments without a value take it from {@code variables}.
    */
   void applyTo(ObjectNode build, Path copy, UnaryOperator<String> variables) throws IOException {
     Map<String, String> arguments = new HashMap<>();
@@ -79,7 +79,6 @@ record BaseImages(Map<String, String> tags) {
     }
   }
 
-  /** Undoes Compose's escaping of the dollar sign. */
   private static String unescape(JsonNode value) {
     return value.asText().replace("$$", "$");
   }

@@ -28,7 +28,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Executes the {@link SetupPlan} of {@code skep setup}. Each step is safe to repeat. */
+/**
+ * Executes the {@link SetupPlan} of {@code skep setup}, which makes a swarm of hosts over SSH. Each
+ * step is safe to repeat. The context is the named list of the swarm's hosts that the CLI stores on
+ * this machine. A host's fact "skep" is its installed version.
+ */
 final class SetupRun {
   private static final int CONTROL_PORT = 2377;
   private static final Duration NODE_TIMEOUT = Duration.ofMinutes(5);
@@ -107,7 +111,7 @@ final class SetupRun {
     return managers;
   }
 
-  /** Installs Docker and Skep. No host starts installing until all have the package. */
+  /** Installs Docker and Skep. No host starts installing until all have Skep's package. */
   private void install() {
     List<Step> newHosts =
         steps(JoinMode.CREATES, JoinMode.JOINS_AS_MANAGER, JoinMode.JOINS_AS_WORKER);

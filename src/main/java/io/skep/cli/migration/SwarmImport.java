@@ -31,12 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Copies the objects of a Docker Swarm into Skep, by making the API calls of an import plan.
- *
- * @param secrets the Base64 values by secret name
- * @param logins the {@code X-Registry-Auth} header by image, where there is one
- */
+/** Copies the objects of a Docker Swarm into Skep, by making the API calls of an import plan. */
 record SwarmImport(
     Inventory source,
     Map<String, String> secrets,
@@ -79,7 +74,7 @@ record SwarmImport(
                 : step.note());
   }
 
-  /** Asks the nodes which has these volumes and paths. On failure, the affected tasks wait. */
+  /** Asks which nodes have these volumes and host paths. If that fails, their tasks will wait. */
   private FoundData findData(List<String> sources) {
     if (sources.isEmpty()) {
       return FoundData.EMPTY;

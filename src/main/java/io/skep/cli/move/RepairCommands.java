@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The {@code skep data} subcommands that resolve lost local volumes, after showing the effects. */
+/** The {@code skep data} subcommands for a slot (replica) that has lost its local volumes. */
 final class RepairCommands {
   private static final Pattern SLOT = Pattern.compile("(.+)\\.(\\d{1,9})");
 
@@ -34,7 +34,7 @@ final class RepairCommands {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    /** Prints the effects of an action on a slot or service, and executes it if confirmed. */
+    /** Prints the effects of an action, and executes it if confirmed. {@code to} is a node. */
     void run(String action, String slotOrService, @Nullable String to, String question) {
       ObjectNode body = PlainJson.MAPPER.createObjectNode();
       Matcher slot = SLOT.matcher(slotOrService);

@@ -119,7 +119,7 @@ public final class TokenCommand {
   @Command(name = "rm", description = "Revoke a join token. Nodes that joined with it stay.")
   static final class Rm implements Callable<Integer> {
     @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
-    @Mixin private final Consent consent = new Consent();
+    @Mixin private final Consent consent = new Consent(); // --yes, --dry-run and the prompt
 
     @Parameters(paramLabel = "ID", description = "the ID that 'skep token ls' shows")
     String id = "";

@@ -77,6 +77,7 @@ public final class ImageCleanupClient implements CleanupSwarm {
     return host.runningNode().isPresent();
   }
 
+  /** Returns the images that services need, at most {@code keep} distinct ones per service. */
   @Override
   public Set<String> neededImageIds(List<LocalImage> images, int keep)
       throws IOException, InterruptedException {
@@ -157,6 +158,7 @@ public final class ImageCleanupClient implements CleanupSwarm {
       removal.run();
       entry.end(Optional.of(auditRecord.apply(200)));
     } catch (EngineException e) {
+      // A refused removal is not logged; after a temporary error the outcome is unknown.
       entry.end(e.isTemporary() ? Optional.of(auditRecord.apply(0)) : Optional.empty());
       throw e;
     }

@@ -91,7 +91,6 @@ record LeaderRequests(ControlClient client) {
     T run() throws InterruptedException;
   }
 
-  /** Retries an attempt while it fails because there is no leader, until the timeout. */
   static <T> T retryDuringElection(Attempt<T> attempt, Duration timeout)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
@@ -107,6 +106,9 @@ record LeaderRequests(ControlClient client) {
     }
   }
 
+  /**
+   * Whether the leader has rejected the request, or cannot reach a node that is to be a manager.
+   */
   private static boolean isFinal(int status) {
     return status == ManagerPromotion.MANAGER_UNREACHABLE || status == 400 || status == 404;
   }

@@ -35,13 +35,9 @@ final class SwarmJoiner {
   private volatile @Nullable PendingJoin pending;
 
   /**
-   * The operations of the daemon that a join needs.
-   *
-   * @param requireNotInSwarm throws an {@link ApiException} if the daemon is in a swarm or joining
-   *     one
-   * @param activate registers the started node
-   * @param leave makes the node leave the swarm, if it is still in it
-   * @param enqueue runs a task after the current operation
+   * The operations of the daemon that a join needs. {@code activate} registers the started node,
+   * {@code leave} does nothing if it has left already, and {@code enqueue} runs a task after the
+   * current operation. {@code requireNotInSwarm} also throws during a join.
    */
   record SwarmOperations(
       Runnable requireNotInSwarm,
@@ -75,7 +71,6 @@ final class SwarmJoiner {
     return Optional.ofNullable(pending).flatMap(PendingJoin::lastFailure);
   }
 
-  /** Cancels the join; returns whether there was one. */
   boolean cancel() {
     PendingJoin joining = pending;
     pending = null;
@@ -106,8 +101,8 @@ final class SwarmJoiner {
   }
 
   /**
-   * Replaces the invalid certificate of a swarm member; blocks. Unlike a join, it does not continue
-   * in the background, because the node could show neither progress nor a refusal.
+   * Replaces the invalid certificate of a swarm member; blocks. Unlike a join, this does not go on
+   * in the background, because the node's status could show neither progress nor a refusal.
    */
   void rejoin(SwarmJoin request, SwarmNode node) {
     List<String> managers =
@@ -157,12 +152,13 @@ final class SwarmJoiner {
       return;
     }
     try {
-      data.dropUnfinishedSwarm();
+      data.dropUnfinishedSwarm(); // deletes the files of an interrupted "swarm init"
       SwarmNode node = joining.startNode(joinedNode, operations.dependencies().get());
       operations.activate().accept(node);
       pending = null;
       LOG.info("node {} joined swarm {}", node.state().nodeId(), node.state().clusterId());
-      JoinNetworkCheck.start(node);
+      JoinNetworkCheck.start(node); // logs a warning if other nodes are unreachable
+      // The callback leaves again, if the other managers cannot reach this new manager.
       joining.completeWhenReady(
           node, afterwards -> operations.enqueue().accept(() -> leave(node, afterwards)));
     } catch (IOException | RuntimeException e) {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * one. Thread-safe.
  */
 public final class NetworkCheck {
-  private final LiveView live;
-  private final AgentQuestions agents;
+  private final LiveView live; // this manager's current copy of the swarm state
+  private final AgentQuestions agents; // sends requests to the nodes
   private final Supplier<Map<NodeId, Duration>> clockOffsets;
   private final Executor executor;
   private final ReentrantLock runLock = new ReentrantLock(true);
@@ -41,7 +41,7 @@ public final class NetworkCheck {
       faults = List.copyOf(faults);
     }
 
-    /** Whether a node did not answer, as happens right after its session was renewed. */
+    /** Whether a node did not answer, as happens right after it has reconnected to the leader. */
     public boolean hasUncheckedNodes() {
       return faults.stream().anyMatch(PathCheck::isUnchecked);
     }
@@ -52,10 +52,10 @@ public final class NetworkCheck {
     final CompletableFuture<Result> result = new CompletableFuture<>();
     final CompletableFuture<NetworkReport> report = new CompletableFuture<>();
     final Set<NodeId> nodes = new HashSet<>();
-    boolean withHosts;
+    boolean withHosts; // whether to do the full check of checkAll(), and complete the report
   }
 
-  /** The offsets say how far wrong node clocks are ahead. The executor must allow blocking. */
+  /** {@code clockOffsets}: by how much each wrong node clock is ahead. The executor may block. */
   public NetworkCheck(
       LiveView live,
       AgentQuestions agents,
@@ -67,7 +67,7 @@ public final class NetworkCheck {
     this.executor = executor;
   }
 
-  /** Creates a checker for which no agent answers, as in the warm-up of the JVM. */
+  /** Creates a checker for which no node answers, for the dummy requests that warm up the JVM. */
   public static NetworkCheck withoutAgents(LiveView live) {
     return new NetworkCheck(
         live,
@@ -86,7 +86,7 @@ public final class NetworkCheck {
     return enqueue(Set.of(node), false).result.thenApply(result -> faultsOfNode(node, result));
   }
 
-  /** Traces a connection; see {@link NetworkTrace}. */
+  /** Explains, step by step, whether one end can connect to the other. */
   public CompletionStage<List<TraceStep>> trace(TraceEnd from, TraceEnd to) {
     return CompletableFuture.supplyAsync(
         () -> NetworkTrace.of(live.current(), from, to, agents, this), executor);
@@ -135,7 +135,7 @@ public final class NetworkCheck {
     faults.addAll(nodeFaults.clockFaults(clockOffsets.get()));
     List<PathResults.BlockedPort> closed = new ArrayList<>();
     List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>();
-    Scope scope = round.withHosts ? Scope.TASKS : null; // also probes the paths to tasks
+    Scope scope = round.withHosts ? Scope.TASKS : null; // null probes no paths to tasks
     Map<Boolean, List<Peer>> byIpVersion =
         nodeFaults.probeableNodes().stream()
             .collect(Collectors.partitioningBy(peer -> peer.address().contains(":")));

@@ -37,9 +37,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that {@code skep why} suggests for a service that the client may read. */
+/**
+ * The shell commands that {@code skep why} suggests for a service that the client may read. A view
+ * is a snapshot of the swarm's state, a slot is one replica, and canaries are trial tasks of an
+ * update. An update is "open" while it, or its rollback, is running or paused.
+ */
 record ServiceRemedies(WhyContext context, ServiceId id) {
-  /** Returns the commands for the health verdict of a service or slot; none if it is healthy. */
+  /** Returns the commands for a service's or slot's health; {@code code()} names the reason. */
   List<String> forVerdict(HealthVerdict verdict) {
     String name = service().name();
     if (verdict.isStopped()) {
@@ -154,8 +158,8 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   /**
-   * For a task that waits for the node with its data, its "home", which {@code isNamed} if only a
-   * label names it and no task has run there. Remedies that keep the data come last.
+   * For a task that waits for the node with its data, its "home". A home {@code isNamed} if only a
+   * label names the node and no task has run there. Remedies that keep the data come last.
    */
   private List<String> forMissingDataHost(Task task, Optional<NodeId> lastNode) {
     List<String> commands = new ArrayList<>();
@@ -170,6 +174,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
         .ifPresent(commands::addAll);
     if (dataHost.filter(it -> !it.isNamed()).isPresent()
         && context.view().dataPolicy(service().spec()) instanceof DataPolicy.After) {
+      // With this policy, the task starts without its data after a timeout.
       commands.add(1, DataFault.stopCountdownCommand(service().name()));
     }
     return commands;
@@ -243,7 +248,6 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
                     !service().hasNoOpenUpdate()));
   }
 
-  /** For a spec whose constraints no ready and active node meets. */
   private List<String> forNoMatchingNode(@Nullable TaskSpec spec, Optional<NodeId> lastNode) {
     return forSuitableNode(spec, lastNode)
         .orElseGet(
@@ -317,7 +321,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     return ConstraintMatches.of(context.view(), spec).matching() > 0;
   }
 
-  /** Whether a revision whose rollout never finished was failing when it was replaced. */
+  /** Whether a revision without a rollout status was failing when the next one replaced it. */
   private boolean wasFailing(Revision revision) {
     return context
         .revisions(id)
@@ -344,7 +348,8 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
 
   /**
    * Returns a rollback to a revision that can run and avoids the failure, or a command to watch the
-   * stack's deployment in progress. An unscheduled job gets none, to not rerun an old migration.
+   * stack's running deployment. A job without a schedule gets none: it might rerun an old
+   * migration.
    */
   private Optional<String> rollback(Predicate<TaskSpec> avoidsFailure) {
     ServiceSpec spec = service().spec();

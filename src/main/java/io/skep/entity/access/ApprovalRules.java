@@ -87,13 +87,14 @@ final class ApprovalRules {
                 : refuse(Code.PERMISSION_DENIED, "request " + used.id() + " is not approved"));
   }
 
-  /** Makes an approval valid again after the attempt that used it was refused by the engine. */
+  /** Makes an approval valid again after Docker Engine has refused the attempt that used it. */
   static Decision<AccessEvent> reopen(Policy policy, ApprovalReturned returned) {
     return isUsedBy(policy, returned.id(), returned.attempt())
         ? Decision.accept(returned)
         : Decision.noChange();
   }
 
+  /** Whether the approval was used up by the attempt (one API call) with this ID. */
   private static boolean isUsedBy(Policy policy, String id, String attempt) {
     Approval approval = policy.approvals().get(id);
     return approval != null && approval.state() == State.USED && approval.endedBy().equals(attempt);

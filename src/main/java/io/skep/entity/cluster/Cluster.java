@@ -18,16 +18,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the cluster object. {@link Sealed} values are encrypted.
+ * The state of the swarm's cluster object. {@link Sealed} values are encrypted. Each Skep {@link
+ * Release} has a storage format number, which also identifies it.
  *
  * @param tlsInfo the root CA that nodes trust
  * @param caKey the key of the root CA; null if only an external CA has it
  * @param rotation the next root CA; null if no rotation is in progress
  * @param passes the join tokens with limited lifetime and uses, by id
- * @param format the newest storage format version that may be written, see {@link Release#format}
- * @param defaults the format of the release whose {@link io.skep.model.Default defaults} apply.
- *     Read it from the {@code SwarmView}, which also considers the releases of earlier leaders
- * @param branches the points at which the log may have diverged from other copies, oldest first
+ * @param format the newest storage format that may be written
+ * @param defaults the release whose {@link io.skep.model.Default default settings} apply. Read it
+ *     from the {@code SwarmView}, which also considers the releases of earlier leaders
+ * @param branches where a restore may have split the event log from other copies, oldest first
  * @param revision counts the changes of spec and tokens, from 1
  */
 public record Cluster(
@@ -97,8 +98,8 @@ public record Cluster(
   }
 
   /**
-   * Returns the index of the last event that this swarm shares with another one which may still be
-   * running; 0 if it was not restored as a separate swarm.
+   * Returns the index of the last event that this swarm shares with the swarm from whose backup it
+   * was restored, if that swarm may still be running ("separate"); otherwise 0.
    */
   public long forkIndex() {
     return branches.stream().filter(Branch::separate).mapToLong(Branch::after).max().orElse(0);
@@ -149,7 +150,7 @@ public record Cluster(
     return withRoot(tlsInfo, caKey, workerToken, managerToken, root, passes, now);
   }
 
-  /** Switches to the next root and drops the limited join tokens, which embed the old digest. */
+  /** Switches to the next root, and drops the passes, which embed the old root's digest. */
   Cluster finishRotation(Instant now) {
     return rotation == null
         ? this
@@ -163,7 +164,7 @@ public record Cluster(
             now);
   }
 
-  /** Keeps the current root, with this key, and cancels any rotation. */
+  /** Keeps the current root CA, with this CA key, and cancels any rotation. */
   Cluster keepRoot(@Nullable Sealed key, Instant now) {
     return withRoot(tlsInfo, key, workerToken, managerToken, null, passes, now);
   }

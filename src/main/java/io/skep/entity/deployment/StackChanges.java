@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of one deployment. Networks, secrets and configs are applied first, then cluster
- * volumes, and removals last.
+ * All changes of one deployment of a stack, which may replace a running Compose project. Networks,
+ * secrets and configs are applied first, then cluster (CSI) volumes, and removals last.
  *
  * @param payloads the secrets and configs to create or relabel
  * @param stops the Compose containers to stop before any service changes
@@ -46,7 +46,7 @@ public record StackChanges(
 
   public record NewNetwork(SharedObject object, NetworkSpec spec) {}
 
-  /** A cluster volume to create, or one that its driver has yet to create. Never removed. */
+  /** A cluster volume to create, or that awaits its driver. A deployment never removes one. */
   public record NewVolume(SharedObject object, VolumeSpec spec) {
     public VolumeId id() {
       return new VolumeId(object.id());
@@ -102,7 +102,6 @@ public record StackChanges(
         networks, payloads, services, removals, volumes, stops, starts, newImages);
   }
 
-  /** Whether containers of a Compose project are stopped or started. */
   public boolean hasContainers() {
     return !stops.isEmpty() || !starts.isEmpty();
   }
@@ -144,7 +143,6 @@ public record StackChanges(
         List.of());
   }
 
-  /** Whether these changes create a cluster volume that the service mounts. */
   public boolean createsVolumeFor(ServiceSpec service) {
     return ClusterMount.of(service.taskTemplate()).stream()
         .anyMatch(mount -> volumes.stream().anyMatch(each -> mount.selects(each.spec())));

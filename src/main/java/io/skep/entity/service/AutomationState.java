@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that schedules, autoscaling, image tracking and rebalancing keep for a service, so that
  * they never have to read its history. An update "changes the application" if it does more than
- * scale, stop, start, run or rebalance the service.
+ * scale, stop, start, run or rebalance (re-spread over nodes) the service.
  *
  * @param automatic describes the automatic update that created the current revision; else null
  * @param servedUntil all scheduled runs due up to this time have begun; null without a schedule
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *     bounds; null if the user specified none, or without autoscaling
  * @param rebalanced whether the service was rebalanced since its application last changed
  * @param rolledBackDigests the digests of the latest images that were rolled back, oldest first
- * @param olderSchedules the ambiguous cron expressions that Skep 0.2.0 stored. They keep their
- *     0.2.0 meaning as long as the service exists, so that a rollback restores that meaning too.
+ * @param olderSchedules the cron expressions stored by Skep 0.2.0, which combined the two day
+ *     fields differently. They keep that meaning while the service exists, even after a rollback.
  * @param startedRevision the revision that last started the service after a stop; 0 if none has
  */
 public record AutomationState(
@@ -147,7 +147,7 @@ public record AutomationState(
             startedRevision);
   }
 
-  /** Each revision of a scheduled job is a run, which also covers all runs due by then. */
+  /** Each new revision of a scheduled job runs the job, which covers all runs due by then. */
   private @Nullable Instant nextServedUntil(ServiceSpec spec, Meta meta) {
     if (!Schedule.isSetOn(spec)) {
       return null;
@@ -157,7 +157,7 @@ public record AutomationState(
         : later(servedUntil, meta.time());
   }
 
-  /** Old events lack {@code declared}; for them, a replica count that a user changed is used. */
+  /** For old events, which lack {@code declared}, takes the replica count if a user changed it. */
   private @Nullable Long nextDeclaredReplicas(ServiceSpec before, ServiceUpdated event, Meta meta) {
     Replicated declared = event.declared();
     if (declared != null) {

@@ -46,11 +46,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which events a command to a service causes, and applies events to the service's state.
- * Refuses an update if the spec changed since the client read it.
+ * Refuses an update if the spec changed since the client read it. Canaries are trial tasks of an
+ * update, which continues when they are promoted.
  *
  * <p>In events, {@code rest} is the update status of a service that must not run, {@code declared}
  * the replicas that a user gave an autoscaled service, {@code automatic} marks an update by
- * automation such as autoscaling, and {@code minor} a user's update that keeps the application.
+ * automation such as autoscaling, and {@code minor} a user's update that only scales, stops, starts
+ * or reruns the service, or ({@code NOTE}) only records credentials or declared replicas. Only
+ * other updates "change the application", and make the old spec the rollback target.
  */
 public record ServiceDecider(String id) implements Decider<ServiceCommand, ServiceEvent, Service> {
   @Override
@@ -206,6 +209,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
       return Decision.noChange();
     }
     return Decision.accept(
+        // A failed rebalance (re-spreading of tasks) reverts only itself; previousSpec stays.
         state.automation().rebalanced()
             ? new ServiceRolledBack(
                 spec,

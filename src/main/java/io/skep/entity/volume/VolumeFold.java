@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the next state of an existing cluster (CSI) {@link Volume} from one event. An attachment
- * is the volume's presence on one node; a grant allows one task there to use it.
+ * is the volume's presence on one node, numbered by its epoch; a grant allows one task there to use
+ * it. A keeper is a service replica that picked the volume from a group, and gets it again.
  */
 final class VolumeFold {
   private final Volume before;
   private final Instant now;
   private final List<Attachment> attachments;
-  private final List<Keeper> keepers; // Slots that picked it from a group, and get it again.
+  private final List<Keeper> keepers;
   private final List<VolumeFault> faults; // The driver calls that are failing.
   private VolumeSpec spec;
   private @Nullable VolumeInfo info;
@@ -91,7 +92,7 @@ final class VolumeFold {
                       false));
       case VolumeEvent.VolumeMounted it ->
           updateAttachment(it.node(), current -> current.withPhase(Phase.MOUNTED, now));
-      case VolumeEvent.VolumeReturned it -> // These tasks are done with it; others are not.
+      case VolumeEvent.VolumeReturned it -> // these tasks no longer use the volume
           updateAttachment(
               it.node(),
               current ->
@@ -112,7 +113,7 @@ final class VolumeFold {
           updateAttachment(
               it.node(),
               current -> current.mayHaveAccess() ? current.withPhase(Phase.DETACHING, now) : null);
-      case VolumeEvent.VolumeReleased it -> // Taken from a node that did not confirm the unmount.
+      case VolumeEvent.VolumeReleased it -> // taken from a node that did not confirm the unmount
           updateAttachment(
               it.node(),
               current ->
@@ -121,7 +122,8 @@ final class VolumeFold {
                       : current.phase() == Phase.DETACHING
                           ? null
                           : current.withPhase(Phase.LEFT_OVER, now));
-      // FENCING is such a forced detach; in LEFT_OVER, the node still has to remove a stale mount.
+      // FENCING is a forced detach; in LEFT_OVER, the node still has to remove a stale mount. A
+      // release "withoutDriver" means that a user declared the volume detached.
       case VolumeEvent.VolumeDetached it ->
           updateAttachment(
               it.node(),
@@ -132,7 +134,7 @@ final class VolumeFold {
       case VolumeEvent.VolumeNodeGone it -> updateAttachment(it.node(), _ -> null);
       case VolumeEvent.VolumeFailed it -> recordFault(it);
       case VolumeEvent.VolumeSuspended _ -> suspend();
-      // Lost events may have attached it to these nodes.
+      // Events were lost from the log, and may have attached the volume to these nodes.
       case VolumeEvent.VolumeDoubted it -> presumeAttached(it.suspects());
       case VolumeEvent.VolumeDeleting _ -> stage = Stage.DELETING;
       case VolumeEvent.VolumeForgotten _ -> stage = Stage.FORGOTTEN; // Removed by force.
@@ -153,7 +155,7 @@ final class VolumeFold {
                 : each);
     Keeper keeper = granted.keeper();
     if (keeper != null) {
-      // True if the access mode allows only one writer, and this task writes.
+      // Whether this task writes, and the access mode allows no second writer.
       boolean exclusive = granted.grant().writes() && !spec.mode().allowsTogether(true, true);
       keepers.removeIf(other -> exclusive || other.sameSlot(keeper));
       keepers.add(keeper);

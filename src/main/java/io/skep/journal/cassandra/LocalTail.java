@@ -22,10 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A copy, on this manager's disk, of the newest rows of the event log in Cassandra. After a restart
- * it shows how long the log must be, and a repair restores lost rows from it.
+ * the copy shows how long the log must be, and a repair restores lost rows from it.
  *
  * <p>A write never waits for the disk: rows are synced in the background, about once a second. If
- * the disk fails, the journal continues without the copy. Used by the journal's thread.
+ * the disk fails, the journal (log writer) continues without the copy. Used by the journal's
+ * thread.
  */
 final class LocalTail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalTail.class);
@@ -42,7 +43,7 @@ final class LocalTail implements AutoCloseable {
   private @Nullable FileChannel currentFile;
   private Instant fileStartedAt = Instant.EPOCH;
   private Instant lastTrimAt = Instant.EPOCH;
-  private long bytes;
+  private long bytes; // in the current file
   private boolean unsynced;
   private boolean failing;
 
@@ -144,7 +145,7 @@ final class LocalTail implements AutoCloseable {
       newerBytes += Files.size(file);
     }
     if (!expired.isEmpty()) {
-      files.writeLastSeen(upTo);
+      files.writeLastSeen(upTo); // so that the position survives the deletion of all rows
     }
     for (var file : expired) {
       Files.deleteIfExists(file);

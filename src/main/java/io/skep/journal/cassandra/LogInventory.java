@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Which events a Cassandra keyspace has, from a scan of all rows. Safe while a leader writes.
+ * Which events a Cassandra keyspace has, from a scan of all rows. Safe while a leader writes. Each
+ * event is in the log table, and in the per-entity table ("messages").
  *
  * @param end the highest index that is known to have been written
  * @param present the indexes that have a valid row in the log
  * @param notInEntities the indexes of events that are missing from the per-entity table
  * @param replaced events that managers have seen, but whose indexes a later leader has reused
- * @param highestTerm the highest term known from a row, a loss report or this manager
+ * @param highestTerm the highest leader term known from a row, a loss report or this manager
  */
 record LogInventory(
     TermHistory terms,
@@ -45,6 +46,7 @@ record LogInventory(
         notInEntities.set(bit(row.index()));
       }
     }
+    // These ranges must exist, lost or not. Each extends the log, unless a later term replaced it.
     Stream.of(lastSeen, lastOfUnrecordedTerm)
         .forEach(position -> expectedRanges.add(LostRows.upTo(position.index(), position)));
     reported.stream().filter(LostRows::isInLog).forEach(expectedRanges::add);
@@ -76,8 +78,9 @@ record LogInventory(
   }
 
   /**
-   * Whether the per-entity table must have this event. An event whose payload was removed
-   * ("emptied") is only needed if a manager that saw it with its payload has reported it lost.
+   * Whether the per-entity table must have this event. A term's opening marker and deleted events
+   * are not needed. An event whose payload was removed ("emptied") is only needed if a manager that
+   * saw it with its payload has reported it lost.
    */
   private static boolean needsEntityRow(LogRow row, Tables tables, List<LostRows> reported) {
     return !row.isFirstOfTerm()
@@ -100,7 +103,6 @@ record LogInventory(
     return gaps;
   }
 
-  /** Describes everything that is missing, for the operator. */
   List<String> describeMissing() {
     var descriptions = new ArrayList<String>();
     gaps().forEach(gap -> descriptions.add(gap.describe()));

@@ -23,12 +23,12 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Stores the events, the entities' latest sequence numbers ("heads") and their snapshots on this
- * manager's disk.
+ * manager's disk. An event has a global index, and a sequence number within its entity.
  *
  * <p>Uses RocksDB without its write-ahead log, because the Raft log serves that purpose. Each batch
- * is written and flushed together with the Raft index of its entry. So after a crash the store is
- * in the state after some entry, and Raft applies the later ones again. Reads are thread-safe; only
- * one thread may write.
+ * is written and flushed together with the Raft index of its entry ({@link StoreState}). So after a
+ * crash the store is in the state after some entry, and Raft applies the later ones again. Reads
+ * are thread-safe; only one thread may write.
  */
 final class EventStore implements AutoCloseable {
   /** Events per compaction step. The files can be closed or replaced between two steps. */
@@ -53,7 +53,7 @@ final class EventStore implements AutoCloseable {
   }
 
   static EventStore open(Path directory) throws IOException {
-    new StoreDirectory(directory).recover();
+    new StoreDirectory(directory).recover(); // completes or reverts an interrupted replaceBy()
     Files.createDirectories(directory);
     try {
       return new EventStore(directory, StoreFiles.open(directory));
@@ -173,7 +173,6 @@ final class EventStore implements AutoCloseable {
         });
   }
 
-  /** Starts a write batch, which becomes visible with {@link StoreBatch#commit}. */
   StoreBatch newBatch() {
     return new StoreBatch(this, files);
   }
@@ -237,7 +236,7 @@ final class EventStore implements AutoCloseable {
     var state = state();
     for (long first = 0; first <= state.lastEventIndex(); ) {
       long from = first;
-      // start(): the last event that has moved to an archive
+      // The events up to the boundary have moved to an archive, so they add no work to a step.
       long until = Math.max(first, state.archiveBoundary().index()) + COMPACTION_BATCH_SIZE;
       withOpenFiles(() -> compactRange(files.events(), from, until));
       first = until;

@@ -32,7 +32,7 @@ final class LeaderTerm implements AutoCloseable {
   private final GroupCommit groupCommit; // batches this node's writes
   private final EntryApplier applier; // applies committed entries to the store
   private final JournalThreads threads;
-  private final Supplier<@Nullable ManagerGroup> currentMember; // null while stopped
+  private final Supplier<@Nullable ManagerGroup> currentMember; // null while Raft is stopped
   private final BooleanSupplier mayWrite; // whether there is enough disk space
   private final LeadershipNotifier leadership = new LeadershipNotifier();
   private volatile CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -73,8 +73,8 @@ final class LeaderTerm implements AutoCloseable {
   }
 
   /**
-   * Opens a term if this member has been the leader for a while without one, which happens if a
-   * late callback ended the wrong term. Called periodically on the main thread.
+   * Opens a term if this member has been the leader for a while without an open one, as when a late
+   * callback has ended the wrong term. Called periodically on the main thread.
    */
   void openTermIfOverdue() {
     var group = currentMember.get();
@@ -103,7 +103,7 @@ final class LeaderTerm implements AutoCloseable {
     leadership.loseLeadership();
   }
 
-  /** Called after entries were applied. Fences local writes if another process opened a term. */
+  /** Called after entries were applied. Fails pending writes if another process opened a term. */
   void onApplied() {
     var state = applier.state();
     if (state.openTerm() == appliedTerm) {
@@ -151,7 +151,7 @@ final class LeaderTerm implements AutoCloseable {
     }
     if (outcomes != null && outcomes.getFirst() instanceof OperationResult.Done done) {
       if (mayWrite.getAsBoolean()) {
-        // The result is 1 if this process also opened the previous term.
+        // For OpenTerm, index() is a flag: 1 if this process also opened the previous term.
         groupCommit.open(term, done.index() == 1, entry -> OperationResult.of(group.submit(entry)));
       }
       caughtUp.complete(null);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Parses dates, times of day and ISO weeks, each into an inclusive range of instants.
  *
  * <p>CLI tables truncate times to seconds, so {@code 2026-01-31 10:00:00} and {@code 10:00:00} mean
- * that whole second. A time with a {@code T} is exact, because scripts record one before a change
- * and later query the state without that change.
+ * that whole second. A time with a {@code T} is exact, because a script may note such a time just
+ * before a change, and later query the state without that change.
  *
  * @param latest a time without a date means today, or yesterday if it would be after this instant
  */
@@ -177,7 +177,7 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
     return text.contains("/") ? ZoneId.of(text) : abbreviatedZone(text);
   }
 
-  /** Resolves a zone abbreviation. Accepts only the user's own, because they are not unique. */
+  /** Resolves an abbreviation such as CET, but only of {@link #zone}, as they are not unique. */
   private ZoneId abbreviatedZone(String text) {
     DateTimeFormatter name = DateTimeFormatter.ofPattern("z", Locale.US);
     for (Month month : new Month[] {Month.JANUARY, Month.JULY}) {

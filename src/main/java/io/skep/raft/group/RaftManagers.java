@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements {@link Managers} with Ratis: reports the state of the Raft group to subscribers, and
- * runs membership changes one at a time.
- */
+/** Reports the Ratis group's state to subscribers, and runs membership changes one at a time. */
 public final class RaftManagers implements Managers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftManagers.class);
 
@@ -41,7 +38,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   private final String self;
 
-  /** Returns the local Raft member, which may be restarted; null while it is stopped. */
+  /** Returns this manager's handle on the Raft group; null while its Raft server is stopped. */
   private final Supplier<@Nullable ManagerGroup> currentMember;
 
   private final PeerActivity peerActivity;
@@ -55,7 +52,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   /**
    * The term in which this manager is the leader and the only member, else 0. It stays valid when a
-   * full disk stops the Raft member, because no other leader can exist.
+   * full disk stops the Raft server, because no other leader can exist.
    */
   private volatile long soleLeaderTerm;
 
@@ -117,6 +114,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
     return ReachabilityCheck.probe(address).thenCompose(opened -> change(add));
   }
 
+  /** Connects to a member at another address, until the group commits a new address for it. */
   @Override
   public void redirect(String id, String address) {
     var group = currentMember.get();
@@ -154,6 +152,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private void runChange(
       MembershipChanger changer, MembershipChange change, CompletableFuture<Void> done) {
     try {
+      // False if a new manager does not respond yet: retry after the other queued changes.
       if (changer.apply(change)) {
         done.complete(null);
       } else {
@@ -287,7 +286,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
     var group = currentMember.get();
     if (group != null) {
       group.keepConnected();
-      group.checkAppenders();
+      group.checkAppenders(); // stops replicating to removed or unresponsive new members
       group.updateAddresses();
     }
   }

@@ -80,9 +80,9 @@ public record PeerTls(TransportSecurity security, GrpcServices.Customizer guards
         (server, _) ->
             server
                 .addTransportFilter(leaderConnections)
-                .intercept(joining)
-                .intercept(leaderConnections)
-                .intercept(guard)
+                .intercept(joining) // keeps a joining member from becoming a candidate
+                .intercept(leaderConnections) // tracks the leader's connections
+                .intercept(guard) // refuses some requests, as when the disk is full
                 .intercept(new PeerAuthenticator(self, security.peers()));
     parameters.put(PARAMETER_KEY, new PeerTls(security, guards), PeerTls.class);
   }

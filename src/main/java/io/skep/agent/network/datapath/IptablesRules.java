@@ -20,7 +20,7 @@ final class IptablesRules {
 
   private IptablesRules() {}
 
-  /** Returns the commands for the routing mesh, overlay networks, DNS and WireGuard tunnel. */
+  /** Returns the commands for the routing mesh (published ports), overlays, DNS and WireGuard. */
   static List<RepairCommand> repairCommands(
       RulesSnapshot actual, DesiredNetworks desired, int vxlanPort) {
     List<String> overlays =
@@ -43,7 +43,7 @@ final class IptablesRules {
 
   /**
    * Returns the commands that put Skep's rules for the mesh and these overlay bridges into
-   * DOCKER-USER, after the user's own. The chain is empty if Docker does not manage the firewall.
+   * DOCKER-USER, after the user's own. {@code chain} is empty if Docker manages no firewall.
    */
   static List<RepairCommand> dockerUserCommands(
       boolean ipv6, List<String> chain, List<String> overlays) {
@@ -107,7 +107,7 @@ final class IptablesRules {
         .flatMap(device -> Stream.of("-i " + device, "-o " + device))
         .forEach(match -> rules.add(match + ACCEPT_DNAT));
     for (String bridge : ipv6 ? MeshAddresses.BRIDGES : List.<String>of()) {
-      // The engine has no outbound rules for these addresses, as it does not know of them.
+      // The engine has no outbound rules for the mesh's IPv6 subnets, as it does not know them.
       String subnet = MeshIpv6.subnet(bridge);
       rules.add("-s %s -i %s ! -o %s -j ACCEPT".formatted(subnet, bridge, bridge));
       rules.add(
@@ -129,8 +129,8 @@ final class IptablesRules {
   }
 
   /**
-   * Returns the commands that let the host send to other nodes even if it filters all link-local
-   * destinations, as the images of Oracle Cloud do.
+   * Returns the commands that let the host send to the mesh and tunnel addresses of other nodes,
+   * which are link-local, even if it filters that range, as the images of Oracle Cloud do.
    */
   static List<RepairCommand> linkLocalCommands(List<String> output, int vxlanPort) {
     String suffix = " -m comment " + LINK_LOCAL_COMMENT + " -j ACCEPT";

@@ -31,15 +31,16 @@ import java.util.stream.Stream;
 /**
  * Computes the device and nftables table of the routing mesh, in which any node accepts connections
  * to published ports and forwards them to the service's tasks. Tasks see the client's real address:
- * their node stores the forwarding node in the connection's mark, and returns replies there.
+ * their node stores the forwarding node in the connection's mark, and returns replies there. A
+ * node's mesh addresses derive from its {@code number}. The tunnel is WireGuard, for encryption.
  */
 public final class RoutingMesh {
   public static final String TABLE = "inet skep";
 
   private final Endpoints endpoints;
   private final Peer self;
-  private final Map<String, NetworkedContainer> local;
-  private final Predicate<PublishedPort> isPortFree;
+  private final Map<String, NetworkedContainer> local; // by task ID, else container ID
+  private final Predicate<PublishedPort> isPortFree; // not used by another program here
   private final boolean encrypted;
   private final MeshPorts ports;
 
@@ -50,7 +51,6 @@ public final class RoutingMesh {
     private static final InetAddress SYSTEMD_RESOLVED = InetAddress.ofLiteral("127.0.0.53");
     private static final PublishScope LOCALHOST = new PublishScope(List.of("127.0.0.1/32"));
 
-    /** Returns the port of a spec, open on all addresses. TCP is the default. */
     public static PublishedPort of(PortConfig port) {
       String protocol = Objects.requireNonNullElse(port.protocol(), "tcp").toLowerCase(Locale.ROOT);
       return new PublishedPort(protocol, port.publishedPort(), PublishScope.ANY);
@@ -58,7 +58,8 @@ public final class RoutingMesh {
 
     /**
      * Whether this is port 53 and would capture queries to the host's own resolver, such as
-     * systemd-resolved. Of the loopback addresses it then gets only 127.0.0.1, if that is free.
+     * systemd-resolved. The only loopback address that such a port gets is 127.0.0.1, if it is
+     * free.
      */
     public boolean overlapsHostResolver() {
       return number == DNS_PORT && scope.contains(SYSTEMD_RESOLVED);
@@ -69,10 +70,6 @@ public final class RoutingMesh {
     }
   }
 
-  /**
-   * Prepares the computation. {@code local} has this node's containers, by task ID or else
-   * container ID; {@code isPortFree} tells whether no other program on this node uses a port.
-   */
   public RoutingMesh(
       Endpoints endpoints,
       Peer self,
@@ -90,10 +87,7 @@ public final class RoutingMesh {
     return MeshPorts.of(state).all();
   }
 
-  /**
-   * Returns the VXLAN device that carries connections between nodes. It has an IPv6 address if the
-   * host must forward IPv6. An empty source address means any.
-   */
+  /** Returns the VXLAN device that connects the nodes. An empty source address means any. */
   public VxlanDevice device(String sourceAddress) {
     Map<String, String> remotes = new TreeMap<>();
     Map<String, String> neighbours = new TreeMap<>();
@@ -107,7 +101,7 @@ public final class RoutingMesh {
     for (Peer peer : reachablePeers()) {
       String mac = MeshAddresses.mac(peer.number());
       remotes.put(mac, Tunnel.underlayAddress(peer, encrypted));
-      // Only if ports are published: each neighbour costs a rule, which slows all routing.
+      // Only if ports are published: each neighbour entry costs a rule, which slows all routing.
       if (hasPorts) {
         neighbours.put(MeshAddresses.ipv4(peer.number()), mac);
       }
@@ -127,7 +121,7 @@ public final class RoutingMesh {
         neighbours);
   }
 
-  private boolean needsIpv6() {
+  private boolean needsIpv6() { // whether the host must forward IPv6
     return OverlayNames.hasIpv6()
         && (!ports.all().isEmpty()
             || local.values().stream()
@@ -155,7 +149,7 @@ public final class RoutingMesh {
         .toList();
   }
 
-  /** Returns the host's nftables table. */
+  /** Returns the host's nftables table; {@code layout} has the overlay networks on this node. */
   public Ruleset table(NodeLayout layout, int vxlanPort) {
     Ruleset.Builder table = new Ruleset.Builder();
     for (Peer peer : endpoints.state().nodes().values()) {
@@ -171,8 +165,8 @@ public final class RoutingMesh {
     }
     for (Peer peer : reachablePeers()) {
       String mac = MeshAddresses.mac(peer.number());
-      table.element("peers", mac, MeshAddresses.mark(peer.number()));
-      table.element("zones", mac, String.valueOf(peer.number()));
+      table.element("peers", mac, MeshAddresses.mark(peer.number())); // MAC to connection mark
+      table.element("zones", mac, String.valueOf(peer.number())); // MAC to conntrack zone
     }
     addVxlanFilter(table, layout.networks());
     table.chain("names");

@@ -9,11 +9,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/**
- * A listing of the iptables and nftables rules that matter to Skep.
- *
- * @param sections the output of each command, by {@link Section} or {@link TableRef}
- */
+/** A listing of firewall rules: the output for each {@link Section} and each {@link TableRef}. */
 public record RulesSnapshot(Map<String, String> sections) {
   static final RulesSnapshot NONE = new RulesSnapshot(Map.of());
 
@@ -46,8 +42,8 @@ public record RulesSnapshot(Map<String, String> sections) {
     }
 
     /**
-     * Returns a command that prints the table as a section. The section is empty if the process has
-     * ended, so that this does not count as a change.
+     * Returns a command that prints the table as a section, or "none" if it is missing. If the
+     * process has ended, the section is empty, so that the table does not count as changed.
      */
     String listCommand() {
       return "echo '%s%s'; %s 2>/dev/null || %s\n"

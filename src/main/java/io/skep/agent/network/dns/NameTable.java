@@ -36,7 +36,7 @@ public final class NameTable {
     this.localNetworks = Set.copyOf(networks);
   }
 
-  /** Looks up a name without trailing dot, such as {@code db} or {@code db.NETWORK}; best first. */
+  /** Finds a name without trailing dot, such as {@code db} or {@code db.NETWORK}; best first. */
   public List<Match> find(Collection<String> networks, String name) {
     String key = name.toLowerCase(Locale.ROOT);
     return Stream.concat(
@@ -90,13 +90,12 @@ public final class NameTable {
             });
   }
 
-  /** Whether a network is an overlay that was created with {@code --internal}. */
   boolean isInternal(String network) {
     OverlayNetwork known = endpoints.state().networks().get(network);
     return known != null && known.internal();
   }
 
-  /** Whether a container can reach the name server at the address that it was created with. */
+  /** Whether the container's {@code resolver}, the DNS address it was created with, is usable. */
   boolean isReachableFrom(NetworkedContainer container, Set<String> hostAddresses) {
     return container.resolver().equals(OverlayNames.NAME_SERVER)
         ? hostAddresses.contains(OverlayNames.NAME_SERVER)

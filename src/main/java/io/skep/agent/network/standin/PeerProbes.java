@@ -36,14 +36,13 @@ public final class PeerProbes implements AutoCloseable {
   /** The IDs of the ready service tasks on other nodes, by node ID. */
   private Map<String, List<String>> remoteTasks = Map.of();
 
-  /** {@code isDead} is consulted for a host that does not reply, as that alone proves nothing. */
+  /** {@code isDead} decides about a host that does not reply, as silence alone proves nothing. */
   public PeerProbes(String selfId, TaskProber prober, Predicate<Peer> isDead) {
     this.selfId = selfId;
     this.prober = prober;
     this.isDead = isDead;
   }
 
-  /** Starts from the ended tasks that earlier probes have found. */
   public void seed(DetectedFailures earlier) {
     endedTasks.addAll(earlier.tasks());
   }
@@ -67,9 +66,10 @@ public final class PeerProbes implements AutoCloseable {
     localProcesses.forEach(
         (task, process) ->
             recordFinding(task, process.isRunning() ? Liveness.RUNNING : Liveness.ENDED));
+    // Forget the tasks that get no connections anyway.
     endedTasks.removeIf(
         id -> Stream.ofNullable(state.tasks().get(id)).noneMatch(TaskEndpoint::ready));
-    Set<String> lostNodes = new HashSet<>();
+    Set<String> lostNodes = new HashSet<>(); // on PORT_CLOSED, the host has no overlay network
     for (String id : remoteTasks.keySet()) {
       Reply reply = prober.lastReply(id);
       if (reply == Reply.PORT_CLOSED

@@ -61,7 +61,7 @@ public final class LocalContainers {
     pendingListings = LISTINGS_PER_EVENT;
   }
 
-  /** Whether a listing or a delayed report is pending. */
+  /** Whether a listing is pending, or the delayed report of a container that has yet to start. */
   public synchronized boolean hasPendingWork() {
     return pendingListings > 0 || (!listed.isEmpty() && changes.hasDelayedReport());
   }

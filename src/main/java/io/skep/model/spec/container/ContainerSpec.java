@@ -94,7 +94,7 @@ public record ContainerSpec(
         oomScoreAdj);
   }
 
-  /** Returns the form that Swarm stores, with the given isolation mode. */
+  /** Returns the form that Docker Swarm stores, with the given isolation mode. */
   public ContainerSpec normalized(String newIsolation) {
     return new ContainerSpec(
         image,
