@@ -60,6 +60,7 @@ final class Backup implements RestoreSource {
    *
    * @param format the version of the swarm's storage format
    * @param events the index of the last event
+   * @param keys the encryption keys that all managers share, for the events and the secrets
    * @param output the last log lines of failed tasks, encrypted; null in backups of earlier
    *     releases
    * @param start the last event that is archived and so not in the backup; null if there is none
@@ -185,7 +186,7 @@ final class Backup implements RestoreSource {
   }
 
   @Override
-  public boolean hasOldKeys() {
+  public boolean hasOldKeys() { // those that decrypt the secrets inside its events
     return true;
   }
 }

@@ -16,10 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Copies events to a new journal, then reads both and compares every event.
- *
- * @param until the index of the last event to copy
- * @param targetCipher the same instance as the source's cipher if the key stays
+ * Copies the events up to index {@code until} to a new journal, then reads both and compares every
+ * event. The two ciphers are the same instance if the key stays.
  */
 public record JournalCopy(
     long until, PayloadCipher sourceCipher, PayloadCipher targetCipher, Progress progress) {
@@ -49,13 +47,11 @@ public record JournalCopy(
   public record Copied(long lastIndex, Hash root) {}
 
   /**
-   * Copies the events that the target does not have yet, then compares all events. The caller must
-   * call {@link EventTarget#complete} afterwards.
-   *
-   * @throws CopyFailedException if an event is missing or differs
+   * Copies the events that the target lacks, then compares all; throws {@link CopyFailedException}
+   * if one is missing or differs. The caller must then call {@link EventTarget#complete}.
    */
   public Copied run(EventSource source, EventTarget target) {
-    target.startAt(source.start());
+    target.startAt(source.start()); // the events before it were moved to an archive
     for (long lastIndex = target.lastCopiedIndex(); lastIndex < until; ) {
       var events = nextBatch(source, lastIndex);
       target.add(
@@ -100,7 +96,6 @@ public record JournalCopy(
     return new Copied(until, tree.root());
   }
 
-  /** Returns the source's next batch of events, but none after {@link #until}. */
   private List<CopiedEvent> nextBatch(EventSource source, long lastIndex) {
     var events = source.readAfter(lastIndex);
     if (events.isEmpty()) {

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 
 /**
  * Converts the secrets and configs (payloads) of a Compose file, and the references to them. The
- * client marks a file as unsent, with a reason, if a swarm cannot store it.
+ * client marks a file as unsent, with a reason, if a swarm cannot store it. A {@link Value} is a
+ * node of the file, and collects its errors ({@code refuse}) and warnings ({@code ignore}). "V05
+ * rules" apply to Compose projects, but not stack files, as converted by Skep 0.5.0 and later.
+ * {@link LogDriver} is the type of any driver's name and options.
  */
 final class SecretsAndConfigs {
   private static final long READABLE_BY_ALL = 0444;
@@ -148,7 +151,6 @@ final class SecretsAndConfigs {
         .toList();
   }
 
-  /** Returns a service's references to the secrets or configs that the swarm stores. */
   private static <T> Stream<T> storedReferences(
       Project project,
       String section,

@@ -26,7 +26,6 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
 
   public sealed interface Message {}
 
-  /** This node has become the leader. */
   public record Lead(long term) implements Message {}
 
   /** This node is no longer the leader in this term. */
@@ -39,7 +38,6 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
 
   private record WritesSettled(long term, @Nullable Throwable failure) implements Message {}
 
-  /** Reports when this node's earlier writes are complete. */
   public interface Writes {
     /**
      * Completes when each earlier write by this node has a known result, and this node's copy of
@@ -54,7 +52,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   private final LeaderCommands commands;
   private final Writes writes;
   private @Nullable ActorRef<Void> termActors;
-  private long runningTerm;
+  private long runningTerm; // the term of termActors
   private long leaderTerm; // the term in which this node leads; 0 if none
   private long settlingTerm; // the term that waits for earlier writes; 0 if none
   private boolean stopRequested;

@@ -37,7 +37,7 @@ record SlotHosts(
   /** How many slots beyond the replicas to search for, if each slot has its own volume. */
   private static final int EXTRA_SLOTS = 20;
 
-  /** Returns the volumes and paths that tie a slot to its host. */
+  /** Returns the volumes and paths that tie a slot to its host; paths on shared storage do not. */
   List<String> localDataMounts() {
     TaskSpec task = targetSpec.taskTemplate();
     List<String> sharedPaths =
@@ -60,6 +60,8 @@ record SlotHosts(
       if (hosts.containsKey(slot)) {
         continue;
       }
+      // The host is unknown if several have data. After an incomplete search it is also unknown,
+      // except for the extra slots beyond the replicas, which are left out.
       Optional<List<String>> holders = hostsWithData(slot, found, hosts);
       if (holders.isPresent() && holders.get().size() == 1) {
         hosts.put(slot, holders.get().getFirst());
@@ -164,8 +166,8 @@ record SlotHosts(
   }
 
   /**
-   * Whether an earlier host of the slot is down or has migrated. Docker Swarm then restarted the
-   * slot with empty volumes, so both hosts may have data.
+   * Whether an earlier host of the slot is down, or has already migrated to Skep. Docker Swarm then
+   * restarted the slot with empty volumes, so both hosts may have data.
    */
   private boolean hasLostHost(long slot, String last) {
     return pastHosts(slot).stream()
@@ -197,7 +199,6 @@ record SlotHosts(
     return slots;
   }
 
-  /** Whether the names of its volumes or paths differ from slot to slot. */
   boolean hasDataPerSlot() {
     return localDataMounts().stream().anyMatch(name -> name.contains(".Task.Slot"));
   }
@@ -234,7 +235,6 @@ record SlotHosts(
         .stream().map(name -> expand(name, slot, host));
   }
 
-  /** Whether a slot mounts the volume of this name when it runs on this host. */
   boolean mounts(long slot, String host, String volume) {
     return localDataMounts().stream().anyMatch(name -> expand(name, slot, host).equals(volume));
   }

@@ -39,7 +39,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, Thread.ofVirtual().name("shredder").factory(), new ThreadPoolExecutor.DiscardPolicy());
 
-  // Only the shredder's thread uses these.
+  // Only the thread of the shredder, which destroys the keys, uses these.
   private int unsavedKeys;
   private long nextSaveNanos = System.nanoTime();
 
@@ -50,7 +50,7 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   @Override
-  public Sealed seal(String text) {
+  public Sealed seal(String text) { // with the swarm's key, not an object's own
     return secretCipher.encrypt(text);
   }
 

@@ -18,17 +18,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's membership in its swarm, as needed before the journal is open; stored in {@code
- * swarm/state.json}.
- *
- * <p>The file is written last when a swarm is created, so a directory without it is from an
- * interrupted attempt.
+ * This node's membership in its swarm, as needed before the event journal is open; stored in {@code
+ * swarm/state.json}. The file is written last when a swarm is created, so a directory without it is
+ * from an interrupted attempt.
  *
  * @param role the role in this node's certificate
  * @param member whether a manager has joined the Raft group
  * @param advertiseAddress the address that other nodes connect to; stored, so that later changes of
  *     the command line options do not affect it
- * @param listenAddress the control port's listen address, with the port
+ * @param listenAddress the listen address of the control (node-to-node) port, with the port
  * @param advertisePort the advertised control port
  * @param raftPort the Raft server's port, for both listening and advertising
  * @param gossipPort the gossip port, for both listening and advertising
@@ -89,7 +87,6 @@ public record SwarmState(
         advertiseAddress.equals(dataPathAddress) ? address : dataPathAddress);
   }
 
-  /** Returns a copy with the advertised, listen and data path addresses of another state. */
   public SwarmState withAddressesOf(SwarmState other) {
     return withAddresses(other.advertiseAddress, other.listenHost(), other.dataPathAddress);
   }
@@ -147,8 +144,8 @@ public record SwarmState(
   }
 
   /**
-   * Returns these managers, followed by the ones known before. Those are kept because a new manager
-   * replays the log from the start, and may first see managers that were removed long ago.
+   * Returns these managers, followed by the ones known before. The earlier ones stay because a new
+   * manager replays the log from the start, and may first see managers that were removed long ago.
    */
   public List<String> managersWith(List<String> seen) {
     Set<String> all = new LinkedHashSet<>(seen);
@@ -236,6 +233,6 @@ public record SwarmState(
   /** Writes the state; it is on disk when the method returns. */
   public void write(Path swarmDir) throws IOException {
     AtomicFile.replace(swarmDir.resolve(FILE), MAPPER.writeValueAsBytes(this), AtomicFile.PUBLIC);
-    SwarmStateCopy.update(swarmDir);
+    SwarmStateCopy.update(swarmDir); // a spare, in case the file gets damaged
   }
 }

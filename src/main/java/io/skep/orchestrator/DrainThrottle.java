@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Decides how fast a service's tasks may leave a draining node, by update settings and health. */
+/**
+ * Decides how fast a service's tasks may leave a draining node, by update settings and health. A
+ * slot is one replica. A wanted task should run; a runnable one also has not ended.
+ */
 final class DrainThrottle {
   /**
    * How long a task must have run before a drain relies on it, unless the update monitor period is
@@ -68,7 +71,7 @@ final class DrainThrottle {
                     .isPresent());
   }
 
-  /** Whether the task is tied to local volumes ("homes"); under the policy Freely it never is. */
+  /** Whether the slot has local volumes on a node (its "homes") that its data policy protects. */
   boolean hasLocalData(SlotTask task) {
     return !(DataPolicy.of(service.service().spec()) instanceof DataPolicy.MoveFreely)
         && !service
@@ -86,11 +89,11 @@ final class DrainThrottle {
     return node != null
         && service.view().isUnderMaintenance(node)
         && (hasLocalData(task)
-            || service.service().spec().label(DataHosts.LABEL).isPresent()
+            || service.service().spec().label(DataHosts.LABEL).isPresent() // names data hosts
             || !DrainDataRule.fitsElsewhere(service.view(), service.service().spec(), node));
   }
 
-  /** Whether the task is running, and will still be after this plan. */
+  /** Whether the task is running, and will still be after the commands that are being planned. */
   boolean keepsRunning(SlotTask task) {
     return task.task().isRunning()
         && !service.plan().hasStateChange(task)
@@ -142,7 +145,7 @@ final class DrainThrottle {
                             || awaitedDrainedNode(task).isPresent()));
   }
 
-  /** Returns the drained node that has the task's data, if the task waits for it forever. */
+  /** Returns the drained node with the task's data, if the policy is never to start without it. */
   Optional<NodeId> awaitedDrainedNode(SlotTask task) {
     SwarmView view = service.view();
     LocalData data = new LocalData(view);
@@ -152,7 +155,7 @@ final class DrainThrottle {
         .filter(id -> view.node(id).filter(node -> node.value().isDrained()).isPresent());
   }
 
-  /** Whether an update would count the end of the task as a failure. */
+  /** Whether the task is in an update's monitor period, in which its end counts as a failure. */
   boolean isInUpdateMonitor(SlotTask task) {
     Service serviceState = service.service();
     UpdateConfig rollout =

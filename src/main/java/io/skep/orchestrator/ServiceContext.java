@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The input for planning one service, and the builder that collects the plan's commands. The view
- * is the swarm's state. A {@code cause} is the log index of the event that led to a command.
+ * is the swarm's state. A {@code cause} is the log index of the event that led to a command. A slot
+ * is one replica. Canaries are a few tasks that try out a new spec beside the old tasks.
  */
 record ServiceContext(
     SwarmView view,
@@ -106,7 +107,7 @@ record ServiceContext(
     return service().spec().runsToCompletion();
   }
 
-  /** Returns the final desired state of the service's tasks. */
+  /** Returns the desired state of a task that is to be started. */
   TaskState targetState() {
     return isJob() ? TaskState.COMPLETE : TaskState.RUNNING;
   }
@@ -152,7 +153,7 @@ record ServiceContext(
 
   /**
    * Returns the index of the event that stops the task because its slot's local volumes move to
-   * another node or go back to an older copy. Newer tasks get no node until that is over.
+   * another node, or switch back to an older copy. Newer tasks get no node until that is over.
    */
   OptionalLong dataMoveStopIndex(SlotTask task) {
     return Stream.concat(
@@ -171,9 +172,7 @@ record ServiceContext(
         .ifPresent(plan::wakeAt);
   }
 
-  /**
-   * Returns the index of the event that forced tasks off the node, else {@link #desiredStateIndex}.
-   */
+  /** The index of the event that forced tasks off the node, else {@link #desiredStateIndex}. */
   long vacateCauseIndex(NodeId node) {
     Versioned<Node> state = view.nodes().get(node);
     if (state == null) {

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param desired the desired state; at READY the agent prepares the task and waits
  * @param status the last status that the managers know
- * @param causeIndex the log index of the event that caused the assignment; reports repeat it
+ * @param causeIndex the log index of the event that caused the assignment; status reports repeat it
  * @param registryAuth the registry credentials for the image; the agent never stores them
- * @param surroundings the task's dependencies; null if the manager did not send them
+ * @param surroundings the task's secrets, networks and the like; null if the manager sent none
  */
 public record AssignedTask(
     TaskId id,
@@ -108,7 +108,6 @@ public record AssignedTask(
         dependencies);
   }
 
-  /** Returns the dependencies; empty ones if the manager did not send them. */
   public TaskDependencies dependencies() {
     return surroundings == null ? TaskDependencies.NONE : surroundings;
   }

@@ -53,7 +53,7 @@ public record GroupConfig(
     }
   }
 
-  /** How a manager gets its initial group. Creating and joining only apply to a new log. */
+  /** How a manager gets its initial group. FOUND and JOIN only apply to a new log. */
   public enum Start {
     /** Founds a new group with this manager as its only member. */
     FOUND,
@@ -66,10 +66,7 @@ public record GroupConfig(
     FORCE_NEW_GROUP
   }
 
-  /**
-   * The Raft server's local address with a fixed port, the {@code host:port} at which other
-   * managers reach it, and the means to authenticate them.
-   */
+  /** The Raft server's local address, its {@code host:port} for peers, and its authentication. */
   public record Listen(InetSocketAddress bind, String advertise, TransportSecurity security) {
     public Listen {
       if (bind.getPort() == 0) {

@@ -36,7 +36,7 @@ record VolumeFilter(
   /** The volumes for a task on a node, or, if {@code refusal} is not null, why it gets none. */
   record Choice(List<TaskVolume> volumes, @Nullable String refusal) {}
 
-  /** Returns a task's filter, which ignores the task it replaces; the two never run together. */
+  /** Creates a filter that ignores the task's predecessor, as the two never run together. */
   static VolumeFilter of(VolumeUses uses, Task task) {
     return new VolumeFilter(
         uses,
@@ -57,7 +57,7 @@ record VolumeFilter(
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean appliesToGroup() { // to the group of like tasks being scheduled
     return !mounts.isEmpty();
   }
 
@@ -191,6 +191,7 @@ record VolumeFilter(
 
   private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeInfo node) {
     AccessMode mode = volume.mode();
+    // No use can conflict if the volume may be on many nodes, and be shared even with a writer.
     if (!mode.attachesToOneNode() && mode.allowsTogether(mount.writes(), true)) {
       return Optional.empty();
     }
@@ -215,7 +216,7 @@ record VolumeFilter(
     return Optional.ofNullable(why);
   }
 
-  /** Whether the task of this use will be stopped, so that the volume can go to the node. */
+  /** Whether the using task must leave its node, or can follow the volume to the target node. */
   private boolean willYield(VolumeUses.Use use, NodeInfo to) {
     return VolumeYielding.mustLeave(uses.view(), use.task(), task, use.node())
         || (VolumeYielding.mayFollow(uses.view(), use.task(), task, use.node(), to.id())

@@ -51,7 +51,7 @@ public final class ClockShift {
       return view;
     }
     return switch (logged.kind()) {
-      // History retention may remove these events at any time, so no state may depend on them.
+      // Audit records: history retention may remove them at any time, so no state depends on them.
       case REQUEST, REFUSAL, EXEC -> view;
       default -> shiftTo(view, targetOffset);
     };
@@ -64,7 +64,7 @@ public final class ClockShift {
 
   /** Returns the newest timestamp in the view from which a delay may be measured. */
   public static Instant latestTimestamp(SwarmView view) {
-    Deployments deployments = view.shared().deployments();
+    Deployments deployments = view.shared().deployments(); // rollouts of stacks
     return Stream.of(
             view.tasks().values().stream().map(each -> each.value().updatedAt()),
             view.nodes().values().stream().map(each -> each.value().updatedAt()),
@@ -142,7 +142,7 @@ public final class ClockShift {
 
   private Service shiftService(Service s) {
     UpdateStatus status = s.updateStatus();
-    CanaryPhase phase = s.canaries();
+    CanaryPhase phase = s.canaries(); // new tasks on trial beside the old ones
     return new Service(
         s.spec(),
         s.previousSpec(),

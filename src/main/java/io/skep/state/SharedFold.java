@@ -28,7 +28,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
-/** Applies secret, config, network and subscription events to the view (the swarm's state). */
+/**
+ * Applies the events of "shared" objects (secrets, configs, networks and event subscriptions) to
+ * the view, the swarm's state. An object's decider computes its next state. Sealed means encrypted.
+ */
 final class SharedFold {
   private SharedFold() {}
 
@@ -140,7 +143,7 @@ final class SharedFold {
       Network after = before.withoutContainersOn(node);
       if (!after.equals(before)) {
         NetworkId id = each.getKey();
-        Versioned<Network> entry = each.getValue().with(after, index, true);
+        Versioned<Network> entry = each.getValue().with(after, index, true); // true: desired state
         all =
             all.withNetworks(all.networks().plus(id, entry), all.names())
                 .withAddresses(
@@ -165,6 +168,7 @@ final class SharedFold {
       @Nullable Versioned<Cluster> cluster) {
     NetworkAllocation allocation =
         event instanceof NetworkEvent.NetworkCreated created ? created.allocation() : null;
+    // Events of early releases have no allocation, so it is derived from the swarm's address pools.
     return allocation == null ? before.with(id, spec, cluster) : before.with(id, spec, allocation);
   }
 

@@ -18,7 +18,7 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates a control port request, finds its route, checks access and calls the handler. */
+/** Handles a request to the node-to-node port: authenticates it, checks access, and routes it. */
 final class ControlRequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ControlRequestHandler.class);
 
@@ -70,7 +70,7 @@ final class ControlRequestHandler {
     }
   }
 
-  /** The peer's current role in the swarm, which may be lower than the role in its certificate. */
+  /** Returns the identity, demoted if the node is now a worker; empty if it is not allowed. */
   private Optional<Identity> withCurrentRole(Identity certified) {
     return Stream.of(certified, certified.asWorker()).filter(allowedPeers).findFirst();
   }

@@ -104,7 +104,8 @@ final class ReplayedAutomation {
       case REBALANCE ->
           recorded
               .label(RebalanceLabel.LABEL)
-              // The label starts with the revision that the update creates.
+              // The label "REVISION:SLOTS" moves the slots' tasks that are older than that
+              // revision. Insert the revision that this update creates in the replay.
               .map(moves -> moves.replaceFirst("^\\d+", String.valueOf(service.revision() + 1)))
               .map(moves -> current.withLabel(RebalanceLabel.LABEL, moves));
     };

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects, for a what-if report, how long each service had fewer running tasks than desired: its
- * replica count or, for a global service, the number of nodes it should run on. Ignores jobs.
+ * Collects, for the report of a simulation, how long each service had fewer running tasks than
+ * desired: its replica count or, for a global service, the number of its nodes. Ignores jobs.
  */
 final class Shortages implements RunStatistics.TaskListener {
   /** The total time below the desired count, and the most tasks that were missing at once. */
@@ -28,7 +28,7 @@ final class Shortages implements RunStatistics.TaskListener {
 
   private static final class ServiceCounts {
     long running;
-    long desired;
+    long desired; // the tasks that should be running
     @Nullable Instant shortSince;
     Shortage total = Shortage.NONE;
   }
@@ -52,7 +52,7 @@ final class Shortages implements RunStatistics.TaskListener {
     return counts.computeIfAbsent(service, first -> new ServiceCounts());
   }
 
-  /** Whether the task should be running and is not a job's task. */
+  /** Whether the task should be running. A job's task is not counted: it should reach COMPLETE. */
   private static boolean isReplica(@Nullable Task task) {
     return task != null && !task.desired().isAfter(TaskState.RUNNING);
   }
@@ -61,7 +61,7 @@ final class Shortages implements RunStatistics.TaskListener {
     return task != null && isReplica(task) && task.isRunning();
   }
 
-  /** Compares a service's running tasks with its current spec. */
+  /** Starts, extends or ends a service's shortage, by comparing its running tasks with its spec. */
   void update(SwarmView view, ServiceId service, Instant now) {
     ServiceCounts count = count(service);
     long missing = desiredCount(view.services().get(service), count) - count.running;
@@ -107,7 +107,6 @@ final class Shortages implements RunStatistics.TaskListener {
     return count == null ? Shortage.NONE : count.total;
   }
 
-  /** Returns all services that had a task. */
   Set<ServiceId> services() {
     return counts.keySet();
   }

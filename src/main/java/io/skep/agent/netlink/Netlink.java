@@ -145,9 +145,7 @@ public final class Netlink implements Closeable {
 
   /**
    * Sends a request, and calls back with each response body, which is valid only in that call.
-   *
-   * @return false if a concurrent change interrupted a dump, which may then be inconsistent
-   * @throws IOException if the kernel rejects the request
+   * Throws if the kernel rejects it; returns false if a concurrent change interrupted a dump.
    */
   public boolean query(NetlinkRequest request, Consumer<ByteBuffer> onResponse) throws IOException {
     return query(request, Integer.MAX_VALUE, onResponse);
@@ -232,7 +230,6 @@ public final class Netlink implements Closeable {
     CLOSER.execute(() -> closeFd(socket));
   }
 
-  /** Closes a file descriptor, and returns whether that succeeded. */
   public static boolean closeFd(int fd) {
     try {
       return (int) CLOSE.invokeExact(fd) == 0;

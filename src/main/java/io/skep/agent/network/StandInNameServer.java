@@ -54,7 +54,7 @@ public final class StandInNameServer {
   private static void serveDns(CompletableFuture<Optional<WatchedTasks>> tasks)
       throws IOException, InterruptedException {
     NameRecords records = NameRecords.read(StandIn.DNS_RECORDS_FILE);
-    try (NameServer server = new NameServer(Duration.ZERO);
+    try (NameServer server = new NameServer(Duration.ZERO); // never waits for unknown clients
         InnerResolvers resolvers = new InnerResolvers()) { // a DNS server in each container
       DnsData dnsData = records.toDnsData();
       server.update(dnsData);
@@ -70,6 +70,7 @@ public final class StandInNameServer {
         Thread.sleep(POLL_INTERVAL_MILLIS);
       }
     }
+    // Nothing uses the overlays any more: remove their gateways and the gateways' namespace.
     GatewayReconciler.removeAll(Links.read(0)); // 0: this process's network namespace
     GatewayNamespace.destroy();
   }
@@ -88,6 +89,7 @@ public final class StandInNameServer {
   /** Only logs a failure, so that DNS is served even if probes cannot be answered. */
   private static Optional<WatchedTasks> answerProbes() {
     try {
+      // The daemon sets the property if its release saves the state that watching tasks needs.
       return Boolean.getBoolean(StandIn.WATCHES_PROPERTY)
           ? Optional.of(WatchedTasks.loadAndServe())
           : Optional.empty();

@@ -42,9 +42,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Local proxy for the dispatcher of a manager on another host: an actor that relays between the
- * agent and one connection, and stops when the connection closes. Its timeouts are multiplied by
- * the pace, a factor that the manager raises in large swarms.
+ * Local proxy for the dispatcher (which assigns tasks) of a manager on another host: an actor that
+ * relays between the agent and one connection, and stops when the connection closes. Its timeouts
+ * are multiplied by the pace, a factor that the manager raises in large swarms. The link is the
+ * actor that keeps the agent connected. A heartbeat with {@code true} reports a healthy node.
  */
 final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteDispatcher.class);
@@ -92,11 +93,8 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   /**
-   * Creates the actor of one session.
-   *
-   * @param previousPace the previous session's pace, which applies until the first frame arrives
-   * @param isStandby whether this is a standby session, which forwards only the list of managers
-   *     until it is activated for a failover
+   * Creates the actor of one session. {@code previousPace} applies until the first frame arrives. A
+   * standby session forwards only the list of managers, until it is activated for a failover.
    */
   static Behavior<DispatcherMessage> create(
       String manager,
@@ -242,12 +240,13 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
       case Frame.Managers managers ->
           link.tell(new LinkUpdate.ManagersReceived(getContext().getSelf(), managers));
       case Frame.Role role -> link.tell(new LinkUpdate.RoleReceived(role));
-      case Frame.Clocks clocks ->
+      case Frame.Clocks clocks -> // nodes whose clocks are skewed
           link.tell(new LinkUpdate.ClocksReceived(getContext().getSelf(), clocks));
-      // the gossip group to join
+      // A cell is a gossip group that this node must join.
       case Frame.Cell cell -> link.tell(new LinkUpdate.GossipGroupReceived(cell));
       case Frame.StandBy _ -> link.tell(new LinkUpdate.StandbyRequested());
       case Frame.Logs request -> logs.open(manager, request);
+      // A manager wants access to this node's Docker API.
       case Frame.Tunnel request -> link.tell(new LinkUpdate.TunnelRequested(request));
       case Frame.LogsEnd ended -> logs.close(ended.id());
       case Frame.Ask ask ->

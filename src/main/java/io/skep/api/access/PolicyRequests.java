@@ -32,11 +32,11 @@ final class PolicyRequests {
     return new RolesGranted(body.path("subject").asText(), texts(body, "roles"));
   }
 
-  static ProtectionChanged protection(JsonNode body) { // which actions need approval
+  static ProtectionChanged protection(JsonNode body) { // the rules for actions that need approval
     return new ProtectionChanged(texts(body, "rules"));
   }
 
-  /** Returns the route's permissions, with the raw body as the description for the approver. */
+  /** Requires the route's permissions on all objects; an approver is shown the raw body. */
   static RequestActions anyChange(RequestContext context) throws IOException {
     return context.actionsOnAll().describedAs(context.request().body().utf8String());
   }
@@ -76,12 +76,12 @@ final class PolicyRequests {
   private static RequestActions actionsFor(RequestContext context, AccessEvent change)
       throws IOException {
     Policy policy = context.view().policy();
+    // A change that has no effect, or only takes rights away, needs no second person's approval.
     return isInForce(change, policy)
         ? anyChange(context).withNoOpResponse(() -> ApiResponse.json(200, Json.object()))
         : anyChange(context).needsNoApprovalIf(policy.isOnlyTightenedBy(change));
   }
 
-  /** Whether the policy already contains the change. */
   private static boolean isInForce(AccessEvent change, Policy policy) {
     return switch (change) {
       case RoleDefined it ->

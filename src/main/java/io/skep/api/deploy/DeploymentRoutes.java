@@ -29,11 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Lists, shows and cancels deployments (rollouts of a stack). */
+/** Lists, shows and cancels deployments (rollouts of a stack). A view is the swarm's state. */
 public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
   private static final String PATH = "/skep/v1/deployments";
 
   public Router.Builder addTo(Router.Builder routes) {
+    // Shows or deletes the saved log lines of the service that made the deployment fail.
     new OutputRoutes(gate, diskExecutor).addTo(routes, PATH + "/{id}/output", this::failedService);
     return routes
         .get(PATH, gate.consistentRead(gate.withView(this::list)))
@@ -67,6 +68,7 @@ public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
   private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
     ActiveSwarm swarm = gate.activeSwarm();
     SwarmView view = source.get();
+    // Nodes are asked about image transfers in progress, unless a stale or past state is wanted.
     boolean mayQueryNodes =
         !ManagerGate.acceptsStale(request.headers())
             && AsOf.of(request.query(), request.headers()).isEmpty();

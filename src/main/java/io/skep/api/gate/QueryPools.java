@@ -65,10 +65,7 @@ public final class QueryPools {
     return limits;
   }
 
-  /**
-   * Queues the work, and skips it if the client has disconnected by the time it would start. Fails
-   * with {@link ApiException} 429 if the queue is full.
-   */
+  /** Queues the work, to run unless the client has left by then. Fails with 429 on a full queue. */
   public <T> CompletionStage<T> submit(Kind kind, ApiRequest request, Supplier<T> work) {
     request.requireConnected(); // The first call starts watching for a disconnect.
     try {
@@ -89,10 +86,7 @@ public final class QueryPools {
     }
   }
 
-  /**
-   * Returns the time and size budget for a plan that starts now. Checking the budget throws {@link
-   * ApiException} once the client has disconnected.
-   */
+  /** Returns the time and size budget of a plan. Checking it throws once the client has left. */
   public ForecastBudget planBudget(ApiRequest request) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(limits.max(Limit.PLAN_TIME));
     return new ForecastBudget(

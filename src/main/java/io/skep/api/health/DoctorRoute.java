@@ -32,9 +32,8 @@ import java.util.stream.Stream;
 
 /**
  * {@code GET /skep/v1/doctor}: runs the diagnostic checks of this node for {@code skep doctor}.
- *
- * @param settings supplies the Skep daemon's settings that differ from the defaults
- * @param visibility hides what the caller has no permission to read
+ * {@code settings} supplies the Skep daemon's settings that differ from the defaults, and {@code
+ * visibility} hides what the caller has no permission to read.
  */
 public record DoctorRoute(
     Doctor doctor,

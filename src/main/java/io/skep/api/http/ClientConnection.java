@@ -114,12 +114,13 @@ final class ClientConnection implements Runnable {
     IncomingRequest request =
         new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), memory));
     try {
-      quota.requireAdmitted();
+      quota.requireAdmitted(); // throws if the connection exceeded a limit when it was opened
       PastQueryValidation.check(head.method(), request.target(), head.headers());
       filter.apply(request);
       if (!request.principal().equals(peer.principal())) {
-        authenticated = true;
+        authenticated = true; // the filter found credentials in the request
       }
+      // The filter may have set a response already, or chosen another engine to forward to.
       if (request.presetResponse().isPresent()
           || (request.engineOverride().isEmpty()
               && service.serves(head.method(), request.target()))) {
@@ -204,7 +205,6 @@ final class ClientConnection implements Runnable {
     }
   }
 
-  /** Forwards a request and its body to the engine. */
   private void proxyToEngine(IncomingRequest request, EngineUpstream target) throws IOException {
     RequestHead head = request.head();
     // These may throw, so they run before the connection to the engine is opened.
@@ -247,10 +247,7 @@ final class ClientConnection implements Runnable {
     input.copyUntilEnd(discarded -> {});
   }
 
-  /**
-   * Writes to the engine. After a failed write, the remaining bytes are discarded, but the engine's
-   * response is still awaited.
-   */
+  /** Discards all bytes after a failed write, so that the engine's response is still read. */
   private static final class EngineOutput implements ByteOutput {
     private final Duplex server;
     private boolean writeFailed;

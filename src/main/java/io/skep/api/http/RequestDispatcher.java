@@ -47,7 +47,7 @@ final class RequestDispatcher {
   private final String requestIdPrefix = Long.toString(System.currentTimeMillis(), 36);
   private final AtomicLong requestCount = new AtomicLong();
 
-  /** Handles requests of clients; headers that only managers may send are ignored. */
+  /** For clients' requests; headers that only managers may send are ignored. */
   RequestDispatcher(Router router, ActorSystem<?> system, Supplier<ApiVersion> oldestVersion) {
     this(router, system, oldestVersion, false);
   }
@@ -135,7 +135,10 @@ final class RequestDispatcher {
         .thenApply(PekkoResponses::of);
   }
 
-  /** Handles a request. The returned stage never fails, because errors become responses. */
+  /**
+   * Handles a request; errors become responses, so the stage never fails. {@code readRights} limit
+   * what the client may see; {@code attachment} is work of the authorization to be reused.
+   */
   CompletionStage<ApiResponse> dispatch(
       String method,
       RequestTarget target,

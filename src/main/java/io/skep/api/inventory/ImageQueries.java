@@ -34,7 +34,7 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
 
   public record NodeQuery(NodeId node, AgentQuestion question) {}
 
-  /** An image transfer in progress; {@code done} and {@code total} are in bytes. */
+  /** The transfer of an image that is in no registry; {@code done} and {@code total} are bytes. */
   public record Transfer(PinnedImage image, NodeId from, NodeId to, long done, long total) {}
 
   private record Batch(List<NodeQuery> all) {}

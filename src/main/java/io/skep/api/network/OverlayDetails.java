@@ -27,7 +27,7 @@ final class OverlayDetails {
 
   OverlayDetails(SwarmView view, NetworkId network) {
     this.network = network.value();
-    this.topology = NetworkFeed.fullState(view);
+    this.topology = NetworkFeed.fullState(view); // all overlays, nodes, services and tasks
     topology.nodes().forEach(node -> nodes.put(node.id(), node));
   }
 

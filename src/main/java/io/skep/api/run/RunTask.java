@@ -67,7 +67,6 @@ final class RunTask implements AutoCloseable {
     return outcome().isPresent();
   }
 
-  /** Polls the condition until it holds or the timeout expires; returns whether it holds. */
   static boolean await(Duration timeout, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {

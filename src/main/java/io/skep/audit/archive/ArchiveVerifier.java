@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * them, form one unaltered log.
  *
  * <p>It works backwards: each file's Merkle root must match the start of the next file, so only the
- * newest file's signature has to be trusted. From 0.5.0 on, each file also signs the previous
- * file's key, and thereby vouches for that file's list of gaps (events without content). Needs
- * about 100 bytes per kept event, which is an event that a file repeats from outside its own range.
+ * newest file's signature has to be trusted. From Skep 0.5.0 on, each file also signs the previous
+ * file's key, and thereby vouches for that file's list of gaps: emptied events, whose content
+ * history retention has erased. A retention event records such an erasure. Needs about 100 bytes
+ * per kept event, which is an event that a file repeats from outside its own range.
  */
 public final class ArchiveVerifier implements ExportVerifier.Progress {
   private static final String RETENTION_ID_PREFIX = EntityKind.HISTORY.persistenceId("");
@@ -53,15 +54,12 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private Gaps gaps = Gaps.NONE;
 
   /**
-   * The outcome of the verification.
-   *
-   * @param combined the newest file's result, with the emptied events and unsigned gaps of all
-   *     files; null if that file is invalid
-   * @param problems one for each missing or invalid piece, oldest first
+   * The outcome, with one problem per missing or invalid piece, oldest first. {@code combined} is
+   * the newest file's result (null if invalid), with all files' emptied events and unsigned gaps.
    */
   public record Result(@Nullable Verified combined, int verifiedPieces, List<String> problems) {}
 
-  /** Creates a single-use verifier. The checkpoint, if any, must be a prefix of the same log. */
+  /** For one use. A known checkpoint (a log size and root saved earlier) must match the log. */
   public ArchiveVerifier(
       Archive archive,
       @Nullable KnownCheckpoint knownCheckpoint,
@@ -93,7 +91,7 @@ public final class ArchiveVerifier implements ExportVerifier.Progress {
   private Result result(@Nullable Verified newest, String hint) {
     try {
       if (problems.isEmpty()) {
-        gaps.requireRecorded(); // retention must have recorded that it erased them
+        gaps.requireRecorded(); // a retention event must account for them
       }
     } catch (VerificationException e) {
       problems.add(e.getMessage() + hint);

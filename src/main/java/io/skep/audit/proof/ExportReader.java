@@ -33,7 +33,7 @@ final class ExportReader {
 
   sealed interface Line {}
 
-  /** An event: its Merkle tree leaf, and its payload unless retention has removed it. */
+  /** An event: its Merkle tree leaf, and its payload unless history retention has erased it. */
   record Event(byte[] leaf, byte @Nullable [] payload) implements Line {}
 
   /** An event outside the exported range, included because later events depend on it. */
@@ -111,7 +111,6 @@ final class ExportReader {
     lastEventIndex = index;
   }
 
-  /** Skips to the next event; null if there are no more. */
   @Nullable Event nextEvent() throws IOException, VerificationException {
     for (Line line = next(); line != None.END; line = next()) {
       if (line instanceof Event event) {
@@ -128,7 +127,7 @@ final class ExportReader {
         lastEventIndex++;
         return event;
       }
-      if (line.startsWith(ExportLines.KEPT_PREFIX)) { // an event outside the range
+      if (line.startsWith(ExportLines.KEPT_PREFIX)) { // repeats an event outside the range
         return new RepeatedEvent(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
       }
       return line.length() > MAX_JSON_LINE_LENGTH

@@ -96,7 +96,7 @@ public final class RequestLog implements AutoCloseable {
   /** Stores the record of a request before the request is executed. */
   public synchronized OpenRequest begin(RequestRecord record) {
     Spool current = closed ? null : spool().orElse(null);
-    if (current == null || !current.begin(record)) {
+    if (current == null || !current.begin(record)) { // false if the spool is full
       resume();
       return outcome -> {};
     }
@@ -111,12 +111,11 @@ public final class RequestLog implements AutoCloseable {
     }
   }
 
-  /** Records a request whose outcome is known. */
   public synchronized void add(RequestRecord record) {
     begin(record).end(Optional.of(record));
   }
 
-  /** Like {@link #add}, for polled requests: repeats with the same key share a record. */
+  /** Like {@link #add}, for polled requests: frequent repeats of a key share one record. */
   public synchronized void addAggregated(String key, RequestRecord record) {
     if (spool().isEmpty()) {
       return;
@@ -233,6 +232,7 @@ public final class RequestLog implements AutoCloseable {
     if (current == null) {
       return Optional.empty();
     }
+    // Waiting for the swarm's upgrade to finish is no problem until the spool is full.
     boolean stuck =
         failure != null
             && (current.isFull()

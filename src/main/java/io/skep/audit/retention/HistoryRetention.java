@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Advances the horizon, the log index from which the event history is complete. An earlier event is
- * erased (loses its payload) if its object no longer exists, or if it is a {@linkplain
+ * "emptied" (its payload is erased) if its object no longer exists, or if it is a {@linkplain
  * SupersededUpdates superseded job run or scaling}. A view is the swarm's state at an index.
  *
- * <p>Records the new horizon first, and then erases the events. After a crash in between, the next
- * leader continues. Blocks, and is used by one thread of the leader.
+ * <p>Records the new horizon first, as a {@link HistoryRemoved} event, and then erases. After a
+ * crash in between, the next leader continues. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryRetention {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
@@ -51,7 +51,7 @@ public final class HistoryRetention {
   /** How many events the horizon may advance in one step, which limits memory use. */
   private static final int MAX_STEP_EVENTS = 50_000;
 
-  /** Fewer expired events wait for a later step, unless they exceed the maximum age by 10%. */
+  /** A step waits for this many expired events, unless one exceeds the maximum age by 10%. */
   private static final int MIN_STEP_EVENTS = 10_000;
 
   private static final int MAX_CONCURRENT_WRITES = 100;
@@ -143,6 +143,7 @@ public final class HistoryRetention {
   private long dueIndex(long from) {
     Instant now = clock.instant();
     long last = view.current().index();
+    // Events stay at least as long as the idempotency keys of API requests are remembered.
     Optional<Duration> age = settings.age().map(this::raiseToIdempotencyTtl);
     long lastExpired = age.map(limit -> lastIndexAt(now.minus(limit), last)).orElse(0L);
     boolean overdue =
@@ -171,22 +172,16 @@ public final class HistoryRetention {
   private SwarmView viewAt(long index) {
     SwarmView pastView =
         view.at(index, after -> throttle.runThenPause(() -> history.eventsAfter(after, PAGE_SIZE)));
-    // A view that lies before the horizon (isAhead) may lack objects whose events are erased.
+    // isAhead: the horizon lies past this index, so the view may lack objects with emptied events.
     if (pastView.index() != index || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + index + " is not known yet");
     }
     return pastView;
   }
 
-  /**
-   * The events that a new horizon erases.
-   *
-   * @param gone the persistence IDs of removed objects, which lose all their events
-   * @param superseded the indexes of superseded updates, by the persistence ID of their service
-   */
+  /** The persistence IDs of removed objects, and the indexes of superseded updates by service. */
   private record Removable(Set<String> gone, Map<String, List<Long>> superseded) {}
 
-  /** Finds the removable events after index {@code from}, up to the index of the view. */
   private Removable findRemovable(long from, SwarmView pastView) {
     SupersededUpdates superseded = new SupersededUpdates(log);
     Set<String> gone = new LinkedHashSet<>();

@@ -24,7 +24,7 @@ public final class Endpoint {
   static final String DEFAULT_SOCKET = "/run/skep/skep.sock";
 
   private final String address;
-  private final String context;
+  private final String context; // the name of its Docker context; empty for none
   private final URI uri;
   private final @Nullable Tls tls;
   private final @Nullable SshTunnel tunnel;
@@ -60,7 +60,7 @@ public final class Endpoint {
         address, "", tlsOf(environment), SshTunnel.Fallbacks.NONE, DEFAULT_SOCKET, environment);
   }
 
-  /** Like {@link #at}, but for a Docker Engine. */
+  /** Like {@link #at}, but for a Docker Engine, so SSH is given no Skep socket to fall back to. */
   public static Endpoint ofEngine(String address, Map<String, String> environment) {
     return new Endpoint(address, "", tlsOf(environment), SshTunnel.Fallbacks.NONE, "", environment);
   }
@@ -223,7 +223,7 @@ public final class Endpoint {
     return variables;
   }
 
-  /** Like {@link #childEnvironment}, but names a local socket that relays to the daemon. */
+  /** Like {@link #childEnvironment}, but points to a local socket that relays to the daemon. */
   Map<String, String> childEnvironmentVia(Path relay) {
     return at(relay.toString(), environment).childEnvironment();
   }

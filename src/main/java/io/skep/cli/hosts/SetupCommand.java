@@ -84,7 +84,7 @@ public final class SetupCommand implements Callable<Integer> {
     List<SshAddress> addresses = parseLogins();
     packages.load();
     DockerConfig config = DockerConfig.of(System.getenv());
-    try (ProxyStack proxy = email == null ? null : new ProxyStack(email)) {
+    try (ProxyStack proxy = email == null ? null : new ProxyStack(email)) { // the HTTPS proxy
       Optional<SwarmContext> existing = ContextChoice.existing(options, config, addresses);
       if (addresses.isEmpty() && existing.isEmpty()) {
         if (proxy == null || !nodesToRemove.isEmpty()) {
@@ -138,7 +138,6 @@ public final class SetupCommand implements Callable<Integer> {
         .toList();
   }
 
-  /** Returns the options to forward to {@code skep deploy} when only the proxy is set up. */
   private List<String> forwardedOptions() {
     List<String> forwarded = new ArrayList<>();
     for (String name : List.of("--host", "--context")) {
@@ -181,6 +180,7 @@ public final class SetupCommand implements Callable<Integer> {
                 subnet,
                 nodesToRemove,
                 proxy != null || services.findValuesAsText("PublishedPort").contains("443"));
+    // Tests at which private addresses the new hosts can be reached from another host.
     inventory.probe(request.get().addresses(inventory.swarm()));
     SetupPlan plan = SetupPlan.of(request.get(), inventory.swarm());
     List<String> refusals = new ArrayList<>(plan.refusals());
@@ -209,11 +209,12 @@ public final class SetupCommand implements Callable<Integer> {
           .put("address", step.address())
           .put("steps", planText.describeSteps(step));
     }
+    // Without --yes or --dry-run, a script is asked if it has a terminal, and fails if not.
     if (!consent.isConfirmed("Go on?", ScriptDefault.ASKS_OR_FAILS)) {
       options.print(spec, json, _ -> {});
       return 0;
     }
-    try (ResumeHint _ = new ResumeHint(text)) {
+    try (ResumeHint _ = new ResumeHint(text)) { // tells how to resume after Ctrl-C
       SetupRun run = new SetupRun(plan, inventory, packages, context, text);
       FailoverClient swarm = run.run();
       run.checkNetwork(swarm);

@@ -54,7 +54,10 @@ final class DrainText {
     out.flush();
   }
 
-  /** Prints the plan without the services whose volumes and tasks are moved off the node first. */
+  /**
+   * Prints the drain plan without the services that {@code move} relocates first, with their
+   * volumes. Each of its "parts" lists slots, such as web.1, and has a "to" if it can be moved.
+   */
   void printPlanAfterMove(JsonNode plan, JsonNode move) {
     Set<String> moved =
         move.path("parts")
@@ -73,7 +76,6 @@ final class DrainText {
     out.flush();
   }
 
-  /** Prints a line for each task whose status has changed since the last call. */
   void printChanges(JsonNode progress) {
     for (JsonNode task : progress.path("tasks")) {
       String reason = TimeText.localizeTimes(task.path("reason").asText());

@@ -29,7 +29,7 @@ public final class RevisionsCommand implements Callable<Integer> {
   private static final int DEFAULT_PAGE_SIZE = 50;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
-  @Mixin private final RevealOption reveal = new RevealOption();
+  @Mixin private final RevealOption reveal = new RevealOption(); // shows credentials unmasked
 
   @Parameters(
       paramLabel = "SERVICE",
@@ -134,6 +134,7 @@ public final class RevisionsCommand implements Callable<Integer> {
       return "superseded";
     }
     String state = revision.at("/updateStatus/State").asText("-");
+    // The rollback itself is the next revision, so for this revision it marks the end.
     boolean ended = !revision.has("sameAs") && state.equals("rollback_started");
     return ended ? "rolled back" : state.replace('_', ' ');
   }

@@ -18,10 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that each {@link ContainerOption} (a container setting given as a label) in effect is
- * valid, and was set with the rights that it needs. Earlier releases let anybody store these
- * labels, so the upgrade to the storage format that honours them is refused while any service has
- * one.
+ * Validates the {@link ContainerOption}s (container settings given as labels) of a service. Setting
+ * one needs rights, but earlier releases let anybody store these labels. So the upgrade to the
+ * storage format that honours them is refused while any service has one.
  */
 final class ContainerOptionRules {
   private ContainerOptionRules() {}
@@ -39,6 +38,7 @@ final class ContainerOptionRules {
             .filter(feature -> !view.supports(feature))
             .findFirst();
     if (unsupported.isPresent()) {
+      // The storage format ignores these labels: accept unchanged ones, but no new ones.
       return before != null && requested.equals(ContainerOption.of(before.spec().taskTemplate()))
           ? Optional.empty()
           : unsupported.map(Feature::unsupportedRejection);
@@ -67,6 +67,7 @@ final class ContainerOptionRules {
                         .formatted(ContainerOption.NETWORK.label(), value)));
   }
 
+  /** The IP must be reserved in one of the service's networks, and used by no other service. */
   private static Optional<SpecFault> checkFixedAddress(
       SwarmView view, ServiceId id, ServiceSpec spec, String ip) {
     List<String> reserved =
@@ -89,7 +90,7 @@ final class ContainerOptionRules {
             SpecFault.malformed("fixed address: %s (expected: %s)".formatted(ip, expectation)));
   }
 
-  /** Refuses to finish an upgrade by which services would gain options. */
+  /** Refuses an upgrade to a format that would activate the labels of a spec, or of a live task. */
   static Optional<Rejection> checkUpgrade(SwarmView view, int format) {
     if (view.supports(Feature.CONTAINER_OPTIONS)
         || !Feature.CONTAINER_OPTIONS.existsInFormat(format)) {
@@ -104,7 +105,7 @@ final class ContainerOptionRules {
             .map(each -> each.getValue().value().name())
             .sorted()
             .collect(Collectors.joining(", "));
-    // SpecFault's first argument, byManager, adds the gRPC code to the API's message.
+    // true: reported as by a Swarm manager, so the API's message has the gRPC code.
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -90,7 +90,7 @@ final class PassedSockets {
     }
   }
 
-  /** After a restart, reopens the sockets and mounts them again, in the background. */
+  /** After a restart, reopens the sockets and renews their bind mounts, in the background. */
   void resume(Remounts remounts) {
     engine.submit(
         () -> {
@@ -106,7 +106,7 @@ final class PassedSockets {
         });
   }
 
-  /** Asynchronously closes the sockets that have no container and no running task as owner. */
+  /** Asynchronously closes each socket that no container mounts, unless a running task owns it. */
   synchronized void closeUnused() {
     if (!opened.isEmpty()) {
       engine.submit(
@@ -121,7 +121,7 @@ final class PassedSockets {
   private synchronized boolean markIdle() {
     idle.clear();
     for (SocketOwner owner : opened.keySet()) {
-      // A running task also has its own socket, besides this one.
+      // While the owner is a running task, the task's own socket is served besides this one.
       boolean isRunningTask = owner.client().isTask() && served.pathsOf(owner.client()).size() > 1;
       if (!isRunningTask && !creating.contains(owner)) {
         idle.add(owner);

@@ -37,9 +37,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the engine to add this node's details to its description: the data path address, and the
- * issuer of its certificate. A root rotation finishes only when all nodes describe a certificate of
- * the new root. Also reports the agent's use of images to {@link NodeImages}.
+ * Wraps the Docker Engine to add this node's details to its description: the data path address, and
+ * the issuer of its certificate. A CA rotation finishes only when all nodes describe a certificate
+ * of the new root. Also reports each use of an image to {@link NodeImages}, for the image cleanup.
  */
 final class NodeEngine implements Engine {
   private final Engine engine;
@@ -151,7 +151,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public Optional<String> reuse(String previous, String name) {
-    return engine.reuse(previous, name); // puts a stopped container in a new one's place
+    return engine.reuse(previous, name); // reuses a stopped container instead of creating one
   }
 
   @Override
@@ -166,7 +166,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public boolean hasVolumes() {
-    return engine.hasVolumes();
+    return engine.hasVolumes(); // whether volumes() is supported
   }
 
   @Override
@@ -191,7 +191,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public String runnableImage(String image) {
-    return engine.runnableImage(image);
+    return engine.runnableImage(image); // the reference to run for a spec's image
   }
 
   @Override
@@ -202,7 +202,7 @@ final class NodeEngine implements Engine {
 
   @Override
   public boolean retainNetworks(Set<String> neededIds) {
-    return engine.retainNetworks(neededIds);
+    return engine.retainNetworks(neededIds); // removes the other swarm networks
   }
 
   @Override

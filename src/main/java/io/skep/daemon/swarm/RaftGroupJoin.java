@@ -58,7 +58,7 @@ final class RaftGroupJoin {
     ControlSettings withLargeBody = settings.control().withMaxBody(NodeKeys.Shared.MAX_BYTES);
     ControlClient client = ControlClient.of(system, credentials, peer -> true, withLargeBody);
     NodeKeys.Shared shared = new RaftGroupJoin(client).requestKeys(managers);
-    JournalLocation.requireSame(shared.at(), settings.all()); // at: the journal's location
+    JournalLocation.requireSame(shared.at(), settings.all()); // at: where the swarm's journal is
     nodeKeys.installShared(shared);
   }
 

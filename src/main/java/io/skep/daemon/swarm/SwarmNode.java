@@ -60,16 +60,16 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeHostCheck hostCheck =
       new NodeHostCheck(this::hostConditions, this::forHealthChecks);
   private final NodeContext context;
-  private final CompletableFuture<Void> registered;
+  private final CompletableFuture<Void> registered; // once the swarm has stored this node
   private final NodeDependencies daemon;
-  private final RoleChange roles;
+  private final RoleChange roles; // promotion and demotion
   private final NodeAttachments attachments; // of standalone containers to networks
   private final NodeGossip gossip = new NodeGossip();
   private final ManagerConnections connections;
   private final @Nullable SwarmManager manager;
   private final SwarmStateFile stateFile;
   private volatile boolean closed;
-  private final NodeAddress address;
+  private final NodeAddress address; // watches for changes of the host's addresses
 
   SwarmNode(SwarmState state, NodeKeys nodeKeys, NodeDependencies daemon, GroupConfig.Start start) {
     // Keeps the version of the swarm's storage format in a file.
@@ -97,9 +97,9 @@ public final class SwarmNode implements AutoCloseable {
           new NodeVolumes(daemon.options().volumeDrivers(), nodeEngine, new MonotonicClock());
       ControlClient client =
           ControlClient.of(nodeSystem.actors(), credentials, peer -> true, settings.control());
-      Relay relay = new Relay();
+      Relay relay = new Relay(); // passes data transfers between nodes through a manager
       VolumeMoves moves = new VolumeMoves(engine, calls, daemon.directory().resolve("moves"));
-      this.expectedVolumes = moves.expectedVolumes();
+      this.expectedVolumes = moves.expectedVolumes(); // those the leader says this node has
       // Carriers send volumes and images to other nodes.
       List<Carrier<?>> carriers = List.of(moves, new ImageCarrier(nodeEngine, daemon.images()));
       ActorRef<AgentMessage> agent =
@@ -151,6 +151,7 @@ public final class SwarmNode implements AutoCloseable {
                   context, nodeSystem, gossip, connections, daemon.leaderDependencies(), start)
               : null;
       if (manager != null) {
+        // addListener returns the current state, whose format is stored at once.
         format.changed(manager.system().view().addListener(format), List.of());
       }
       credentials.onReplace(() -> daemon.onCertRenewed().accept(credentials.identity().role()));
@@ -178,7 +179,7 @@ public final class SwarmNode implements AutoCloseable {
     return stateFile.current();
   }
 
-  /** Whether the managers have registered this node and, on a manager, its own state shows it. */
+  /** Whether this node knows the leader; on a manager, whether it is in Raft and listed as one. */
   boolean isReady() {
     return manager == null
         ? connections.knownManagers().leader() != null
@@ -209,7 +210,6 @@ public final class SwarmNode implements AutoCloseable {
     return context;
   }
 
-  /** How many network settings of this host were corrected since the start. */
   public long networkRepairs() {
     return networks.repairCount();
   }
@@ -223,7 +223,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   int defaultsVersion() {
-    return connections.defaultsVersion();
+    return connections.defaultsVersion(); // identifies the release whose defaults the swarm uses
   }
 
   ExaminedNode forHealthChecks() {

@@ -48,7 +48,6 @@ record PathResults(
     return fault.problem().startsWith(TOO_LARGE_PREFIX);
   }
 
-  /** Returns the faults, separately for each direction. */
   List<NetworkFault> faults() {
     List<NetworkFault> faults = new ArrayList<>();
     for (Peer from : nodes.values()) {
@@ -103,7 +102,7 @@ record PathResults(
   private boolean isTunnelClosed(Peer from, Peer to) {
     Encryption here = encryption.get(from.id());
     Encryption there = encryption.get(to.id());
-    // "missing" is what a node lacks for encryption; "heard", whose packets reach it.
+    // "missing": what a node lacks for encryption. "heard": the nodes whose packets reach it.
     return here != null
         && there != null
         && here.missing().isEmpty()

@@ -35,7 +35,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Derives a service's health verdict from those of its slots and from its update status. */
+/**
+ * Derives a service's health verdict from those of its slots (replicas) and from its update status.
+ * Slot phases are ordered worst first; an idle slot has completed, or runs periodically. Canaries
+ * are a few tasks that try out a new spec, until they are promoted.
+ */
 final class ServiceEvaluator {
   /** How long a service counts as degraded after a failed update was rolled back. */
   private static final Duration DEGRADED_AFTER_ROLLBACK = Duration.ofHours(1);
@@ -89,7 +93,7 @@ final class ServiceEvaluator {
     return new ServiceHealth(verdict, running, desired, completed, deadlines.nextDeadline());
   }
 
-  /** For a service without tasks to run: stopped, not yet due, or rolled back. */
+  /** For a service that is stopped, awaits its first run, or must not rerun after a rollback. */
   private HealthVerdict ofInactive() {
     if (service.isStopped()) {
       return UnstoppedTasks.of(view, id)
@@ -121,7 +125,10 @@ final class ServiceEvaluator {
     return isJob ? task.revision() == service.revision() : !service.isCanary(task.revision());
   }
 
-  /** Whether a global slot's node should have a task. An "attempt" is one of the restart policy. */
+  /**
+   * Whether a global service should have a task on the slot's node, or a global job had its run
+   * there. A task "counts as an attempt" if it ended in a way that the restart policy counts.
+   */
   private boolean isOnEligibleNode(SlotHistory slot) {
     Task task = slot.current().task();
     if (isJob && task.countsAsAttempt() && task.outcome().countsAsJobRun()) {

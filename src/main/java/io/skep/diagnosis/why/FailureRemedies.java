@@ -30,7 +30,8 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoidsFailure) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
     Ending termination = task.status().ending();
     if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
-      // Deployed by ID: no registry has the image, and earlier builds were on the same hosts.
+      // The image was built locally and deployed by its ID, so no registry has it. A spec with an
+      // earlier build would not help, because that build was on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");
       return new FailureRemedies(
           List.of(
@@ -39,6 +40,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoidsFailure) {
                   + "  # with its files and options; builds the image again"),
           _ -> false);
     }
+    // A secret or config without content, as after a restore, fails every spec that uses it.
     return LostSecretAdvice.advice(
             error, task.spec(), service.name(), service.spec().taskTemplate())
         .map(fixes -> new FailureRemedies(fixes, _ -> false))

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param allowPending whether to continue although some tasks fit on no node
  * @param rollback whether to roll back on failure
  * @param format whether the files were interpreted as by Compose or by {@code docker stack deploy};
- *     null for an undo, and from Skep 0.3.0
+ *     null for an undo, and if Skep 0.3.0 stored the deployment
  * @param operation stop, start or restart; null if the deployment has files or is an undo
- * @param overlap whether services are updated while their dependencies are still being monitored;
- *     null for the default
+ * @param overlap whether a service may be updated while its updated dependencies are still in their
+ *     monitor period; null for the default
  */
 public record DeploymentSpec(
     String stack,
@@ -98,7 +98,7 @@ public record DeploymentSpec(
     return undoes == null && operation == null;
   }
 
-  /** Prints only the fields of Skep 0.3.0, because approval IDs are derived from this text. */
+  /** Prints only the fields of Skep 0.3.0, as approval requests derive their IDs from this text. */
   @Override
   public String toString() {
     return ("DeploymentSpec[stack=%s, message=%s, commit=%s, undoes=%s, timeoutSeconds=%s,"

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A volume is "vacated" when no task on a node needs it, "returned" when only some tasks there
  * are done with it, and "released" when taken without a confirmed unmount (fencing). It is
  * "forgotten" when removed by force while attached, "suspended" after a restore of the swarm, and
- * "doubted" when lost events may have attached it to further nodes, the suspects.
+ * "doubted" when lost events may have attached it to further nodes, the suspects. A detached
+ * attachment has no access, but remains until its node has removed the stale mount, or is gone.
  */
 public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeEvent, Volume> {
 
@@ -99,6 +100,8 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
 
   private static Decision<VolumeEvent> release(Volume state, VolumeCommand.ForceDetach release) {
     VolumeEvent.VolumeReleased released = release.released();
+    // Phases only advance, in the order ..., UNMOUNTING, DETACHING, FENCING. A user's word that the
+    // volume is detached (withoutDriver) also ends a detachment that is under way.
     Phase lastAllowedPhase = released.withoutDriver() ? Phase.FENCING : Phase.UNMOUNTING;
     return acceptIf(
         attachmentAt(state, released.node(), release.epoch())
@@ -183,7 +186,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
     if (!(event instanceof VolumeEvent.VolumeCreated(VolumeSpec spec))) {
       throw new IllegalStateException("volume " + id + ": starts with " + event);
     }
-    return new Volume(
+    return new Volume( // not yet created by the driver, and attached nowhere
         spec,
         null,
         false,

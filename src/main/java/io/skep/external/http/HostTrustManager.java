@@ -98,7 +98,6 @@ public final class HostTrustManager extends X509ExtendedTrustManager {
     }
   }
 
-  /** Returns an in-memory trust store with exactly these certificates. */
   public static KeyStore trustStore(List<? extends Certificate> roots)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("JKS");

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  */
 final class EntityTable {
   private final CqlSession session;
-  private final LargeRows largeRows;
+  private final LargeRows largeRows; // pages through rows that may be very large
   private final long partitionSize; // the plugin's target-partition-size
   private final PreparedStatement selectEvents;
   private final PreparedStatement selectDeletedTo;
@@ -55,6 +55,7 @@ final class EntityTable {
   record EntityRow(
       long sequenceNr, long writtenAt, String writer, String adapterManifest, SealedEvent event) {
 
+    /** Converts it to a row of the swarm-wide log, as the last event of its atomic write. */
     LogRow toLogRow(String persistenceId) {
       return new LogRow(
           event.index(),
@@ -75,7 +76,7 @@ final class EntityTable {
     return row == null ? 0 : row.getLong("deleted_to");
   }
 
-  /** Deletes an entity's events up to a sequence number. They remain in the log. */
+  /** Deletes an entity's events up to a sequence number. They remain in the swarm-wide log. */
   void delete(String persistenceId, long to) {
     long before = deletedTo(persistenceId);
     if (to > before) {
@@ -87,9 +88,8 @@ final class EntityTable {
   }
 
   /**
-   * Passes the committed, undeleted events to a consumer like {@link #read}, and checks for gaps.
-   *
-   * @throws EventsLostException if the log has an event that is missing from this table
+   * Like {@link #read}, for the committed events that are not deleted. Throws {@link
+   * EventsLostException} if the swarm-wide log table has an event that this table lacks.
    */
   void readCommitted(
       String persistenceId,

@@ -67,9 +67,7 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   /**
-   * Opens the journal in a directory, or creates it, and starts the Raft member.
-   *
-   * <p>Returns before this manager is the leader; writes wait until it is.
+   * Opens or creates the journal, and starts the Raft member. Writes wait until this manager leads.
    *
    * @throws IOException if the disk fails, the key is missing, or another process uses the
    *     directory
@@ -86,9 +84,9 @@ public final class RaftJournal implements SwarmJournal {
             disk,
             config.hasDiskReserve() ? config.limits().minFreeBytes() : 0);
     if (!disk.isEnough()) {
-      var _ = reserve.releaseFor(DiskReserve.FILE_BYTES);
+      var _ = reserve.releaseFor(DiskReserve.FILE_BYTES); // deletes ballast files to free space
     }
-    var store = StoreRepair.open(config);
+    var store = StoreRepair.open(config); // rebuilds a corrupt store from the Raft log
     try {
       var journal =
           new RaftJournal(store, new EntryApplier(store), cipher, codec, config, disk, reserve);
@@ -175,6 +173,7 @@ public final class RaftJournal implements SwarmJournal {
 
   @Override
   public CompletionStage<?> removePayloads(String persistenceId, long toIndex) {
+    // EmptyEvents replaces payloads by their digests, and hides the events from recovery.
     var operations = new ArrayList<Operation>();
     eventsOf(persistenceId, 1, Long.MAX_VALUE)
         .map(reader::event)
@@ -205,6 +204,7 @@ public final class RaftJournal implements SwarmJournal {
             .flatMap(index -> log.get(index).stream())
             .map(RaftJournal::digest)
             .toList();
+    // Sequence number 0 hides no events from recovery.
     return write(new Operation.EmptyEvents(persistenceId, 0, digests))
         .thenAccept(RaftWriteJournal::requireApplied);
   }
@@ -264,7 +264,7 @@ public final class RaftJournal implements SwarmJournal {
   }
 
   EntityHead head(String persistenceId) {
-    return applier.head(persistenceId);
+    return applier.head(persistenceId); // its latest sequence numbers
   }
 
   PayloadBody encryptEvent(Object payload, String persistenceId, long sequenceNr) {

@@ -34,10 +34,7 @@ public final class NodeClient {
   /** For a node that accepts requests but is slow to answer, as with a busy engine. */
   private static final Duration SLOW_TIMEOUT = Duration.ofMinutes(2);
 
-  /**
-   * The outcome of a request. Without an answer of the expected type, {@code error} says why, and
-   * {@code isWorthRetrying} is whether the node's retry timeout has not expired yet.
-   */
+  /** The outcome of a request: an answer of the expected type, or else an error text. */
   record Reply<A>(@Nullable A answer, String error, boolean isWorthRetrying) {}
 
   private final NodeJob job;
@@ -105,6 +102,7 @@ public final class NodeClient {
           case AgentAnswer.Unable(String reason) when !reason.isEmpty() -> reason;
           default -> "it gives no usable answer";
         };
+    // A retry is worthwhile until the node has been silent for its timeout.
     Duration allowed =
         node(id).map(node -> retryTimeout(node, answer == null)).orElse(Duration.ZERO);
     return new Reply<>(null, error, silentFor(id).compareTo(allowed) < 0);

@@ -61,7 +61,7 @@ public final class CertificateIssuer {
               if (rotation != null && rotation.caKey() != null) {
                 return CompletableFuture.completedStage(signLocally(cluster, csrPem, identity));
               }
-              Sealed key = cluster.caKey();
+              Sealed key = cluster.caKey(); // encrypted; null if only an external CA has it
               return key == null
                   ? CompletableFuture.failedStage(failure)
                   : CompletableFuture.completedStage(

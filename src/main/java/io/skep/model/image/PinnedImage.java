@@ -50,7 +50,6 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
         : Optional.empty();
   }
 
-  /** Returns the task's image, if it is pinned. */
   public static Optional<PinnedImage> in(@Nullable TaskSpec task) {
     return Optional.ofNullable(task)
         .map(TaskSpec::containerSpec)
@@ -64,8 +63,8 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
   }
 
   /**
-   * Returns the repository, if the text is a pinned image's full reference or its tag. Only these
-   * forms can be checked against {@code use:image} access rules, so nodes refuse all others.
+   * Returns the repository, if the text is a pinned image's full reference or its tag. Access rules
+   * that limit a user's images can only check these forms, so nodes refuse all others.
    */
   public static Optional<String> repositoryOf(String reference) {
     String name = ImageName.familiar(reference);
@@ -93,7 +92,6 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
     return name + INFIX + id.substring(id.indexOf(':') + 1).substring(0, SHORT_ID_LENGTH);
   }
 
-  /** Returns the full reference, as written in a spec. */
   public String reference() {
     return tag() + "@" + id;
   }

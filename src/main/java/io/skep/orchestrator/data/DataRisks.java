@@ -28,16 +28,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Warns of specs that may lose the data of local volumes, for plans and {@code skep doctor}. A slot
- * is one replica; a volume's home is the node with its current data. The data policy says when a
- * slot may start elsewhere without its data: never, after a timeout, or freely.
+ * is one replica; its home is the node with its current data. A record describes one volume on one
+ * host: its users are the slots that have mounted it, its owner is the labels of the service that
+ * used it last. The data policy says when a slot may start elsewhere without its data: {@code
+ * Never}, {@code After} a timeout, or at any time ({@code MoveFreely}).
  */
 public final class DataRisks {
   private DataRisks() {}
 
-  /**
-   * Whether the service has one replica with a local volume, and no data policy of its own, so that
-   * the default policy lets it start on another node without its data.
-   */
+  /** Whether a lone replica with a local volume may start elsewhere, under the default policy. */
   public static boolean wouldStartEmpty(SwarmView view, ServiceSpec spec) {
     return spec.replicas().filter(count -> count == 1).isPresent()
         && !volumes(view, spec).isEmpty()
@@ -51,7 +50,7 @@ public final class DataRisks {
   }
 
   /**
-   * Returns the warnings for an update sent without a plan, given the view before it: it leaves a
+   * Returns the warnings for an update without a dry run, given the view before it: it leaves a
    * volume behind, or drops the data policy {@code never} for a default that allows an empty start.
    */
   public static List<String> updateWarnings(SwarmView view, ServiceSpec old, ServiceSpec next) {
@@ -125,7 +124,7 @@ public final class DataRisks {
         && !DataPolicy.allowsSharing(spec)
         && !spec.runsToCompletion()) {
       warnings.add(
-          // With ONE_WRITER, a second task that writes to the volume waits for the first.
+          // In a swarm that has the default ONE_WRITER, a second writer waits for the first.
           view.hasAdopted(Default.ONE_WRITER)
                   && DataPolicy.isExplicitlyNever(spec, view.defaultDataPolicy())
               ? "%s: the old task stops first despite start-first, as it writes to the volume %s under %s=never"
@@ -197,6 +196,7 @@ public final class DataRisks {
                                     .equals(
                                         AnonymousVolumes.volumeName(
                                             user.service(), record.owner(), user.slot(), target))
+                                // Adopted: an existing volume that a label gives to a slot.
                                 || AnonymousVolumes.adopted(record.owner())
                                     .contains(
                                         new AnonymousVolumes.Adopted(
@@ -218,11 +218,12 @@ public final class DataRisks {
     List<NodeId> labelledNodes =
         slots.values().stream()
             .flatMap(slot -> slot.homes().stream())
-            .filter(SlotData.Home::isNamed) // Only a label names it; no task has used it.
+            .filter(SlotData.Home::isNamed) // only a label declares it; no task has used it
             .map(data::currentNode)
             .toList();
     List<SlotData.Home> homes =
         hasNewSlot || !labelledNodes.isEmpty() ? data.users().homesWithFiles(task) : List.of();
+    // The risk: a label names another node than the home, or a new slot fits another node.
     return homes.stream()
         .filter(_ -> homes.size() == 1)
         .filter(
@@ -245,7 +246,7 @@ public final class DataRisks {
   /** Returns a warning if a volume has files that no task uses while its service runs elsewhere. */
   public static Optional<String> unusedCopyWarning(LocalData data, VolumeRecord record) {
     if (record.state() != CopyState.FILLED
-        || !record.original().isEmpty() // Renamed by a move.
+        || !record.original().isEmpty() // A move renamed it.
         || data.usersNeedingData(record).stream()
             .anyMatch(user -> data.runnableTasks(record, user).findAny().isPresent())) {
       return Optional.empty();
@@ -264,7 +265,7 @@ public final class DataRisks {
                         current.host().hostname()));
   }
 
-  /** Returns the local volumes, including anonymous ones that only the volume records show. */
+  /** Returns the writable local volumes, and the anonymous ones that slots retain between tasks. */
   private static List<String> volumes(SwarmView view, ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     Stream<String> anonymous =

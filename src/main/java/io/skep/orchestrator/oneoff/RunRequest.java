@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options for a one-off task ({@code skep run}). None grants more than an exec does.
+ * The options for a one-off task ({@code skep run}). No option allows more than docker exec does.
  *
  * @param env variables as {@code NAME=VALUE}; templates are not expanded
  * @param consoleSize the rows and columns of the terminal

@@ -12,10 +12,8 @@ import java.util.function.Function;
  * VXLAN port, which is open between nodes; VXLAN treats it as an invalid packet.
  *
  * <p>The response has one byte per task, so it is smaller than the request, and reveals nothing to
- * a sender who does not know the task IDs.
- *
- * @param nonce a random value that the response repeats, so that third parties cannot forge one
- * @param tasks the task IDs, at most {@link #MAX_TASKS}
+ * a sender who does not know the task IDs. It repeats the random {@code nonce}, so that third
+ * parties cannot forge one. {@code tasks} has at most {@link #MAX_TASKS} IDs.
  */
 public record TaskProbe(long nonce, List<String> tasks) {
   /** The first four bytes of requests and responses: {@code SKEP}. */
@@ -44,7 +42,6 @@ public record TaskProbe(long nonce, List<String> tasks) {
       states = List.copyOf(states);
     }
 
-    /** Parses a datagram; empty if it is not a response. */
     public static Optional<Response> read(ByteBuffer datagram) {
       if (!readHeader(datagram, RESPONSE)) {
         return Optional.empty();
@@ -67,7 +64,6 @@ public record TaskProbe(long nonce, List<String> tasks) {
     tasks = List.copyOf(tasks);
   }
 
-  /** Parses a datagram; empty if it is not a valid request. */
   public static Optional<TaskProbe> read(ByteBuffer datagram) {
     if (!readHeader(datagram, REQUEST)) {
       return Optional.empty();
@@ -88,7 +84,6 @@ public record TaskProbe(long nonce, List<String> tasks) {
     return allocateWithHeader(REQUEST, ids.length).put(ids).flip();
   }
 
-  /** Returns the response to this probe; the function gives the state for each task ID. */
   public ByteBuffer encodeResponse(Function<String, Liveness> states) {
     ByteBuffer datagram = allocateWithHeader(RESPONSE, tasks.size());
     for (String task : tasks) {

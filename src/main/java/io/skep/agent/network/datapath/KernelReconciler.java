@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the kernel's devices, routes and firewall rules match the desired ones. Reading them costs
  * more than most changes do, so they are read only to detect changes by others. A PID identifies a
- * network namespace, and 0 the host's. Not thread-safe.
+ * network namespace, and 0 the host's. "Mesh" is the routing mesh; bridged PIDs are the containers
+ * on its bridges. A repair with an empty description is not reported. Not thread-safe.
  */
 public final class KernelReconciler {
 
-  private final Shortcuts shortcuts = new Shortcuts(); // rules that bypass the firewall
+  private final Shortcuts shortcuts = new Shortcuts(); // let overlay frames bypass iptables
 
   /** The generation of the host's nftables rules after this class last wrote them. */
   private long hostGeneration;
@@ -43,12 +44,11 @@ public final class KernelReconciler {
   }
 
   /**
-   * Applies the desired settings, and returns the differences that it found.
+   * Applies the desired settings, and returns the differences that it found. Throws {@link
+   * IllegalStateException} with the errors of the kernel or its tools if a change failed.
    *
-   * @param before the previous desired settings; null at first, as an earlier daemon may have left
-   *     anything
+   * @param before the previous settings; null at first, as an earlier daemon may have left anything
    * @param readKernel whether to check for changes by others, rather than trust the last write
-   * @throws IllegalStateException with the errors of the kernel or its tools if a change failed
    */
   public List<String> reconcile(
       DesiredNetworks desired,
@@ -57,7 +57,7 @@ public final class KernelReconciler {
       int vxlanPort,
       boolean readKernel)
       throws InterruptedException, IOException {
-    // Not null if an incremental update is enough.
+    // The settings to update from; null if everything must be compared with the kernel.
     DesiredNetworks baseline =
         !readKernel && !failed && before != null && desired.hasSameStructure(before)
             ? before
@@ -181,6 +181,7 @@ public final class KernelReconciler {
             (ref, table) -> {
               AppliedTable old = applied.getOrDefault(ref, AppliedTable.NONE);
               long currentGeneration = generations.getOrDefault(ref.pid(), old.generation());
+              // A table that others have changed is replaced; any other gets only the difference.
               boolean untouched =
                   currentGeneration == old.generation()
                       || isSameChecksum(old.checksum(), actual.checksum(ref));

@@ -31,7 +31,6 @@ final class EchoProbe {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int RESEND_INTERVAL_MILLIS = 250;
 
-  /** Which packets were echoed. */
   enum EchoedPackets {
     NOTHING,
     SMALL,
@@ -80,7 +79,7 @@ final class EchoProbe {
         }
       }
     } catch (IOException | RejectedExecutionException closed) {
-      // The check has ended.
+      // The socket was closed, as the network check has ended.
     }
   }
 

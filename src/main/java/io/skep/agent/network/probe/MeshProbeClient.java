@@ -42,6 +42,10 @@ final class MeshProbeClient implements AutoCloseable {
   private static final RoutingRule REPLY_RULE =
       RoutingRule.forDestination(101, Address.of(MeshAddresses.PROBE_CLIENT), Route.RT_TABLE_MAIN);
 
+  /**
+   * "answers" restores the target port in replies; "arriving" sends a probe to a local task, or to
+   * node N's mesh address; "unmasked" preempts masquerading; "leaving" sets the probe port.
+   */
   private static final String BASE_CHAINS =
       """
       chain answers { type filter hook prerouting priority -350;
@@ -63,10 +67,8 @@ final class MeshProbeClient implements AutoCloseable {
           .replace("MESH", MeshAddresses.ADDRESS_RANGE.withoutPrefix());
 
   /**
-   * Where the probes to a published port arrive on this node.
-   *
-   * @param address a task's address on the bridge through which the routing mesh reaches it
-   * @param probePort the port on which the check listens in the task's container
+   * Where the probes to a published port arrive on this node: at a task's {@code address} on the
+   * mesh's bridge, where the network check listens on {@code probePort} in the task's container.
    */
   record ProbeDestination(
       String protocol, int publishedPort, String address, int targetPort, int probePort) {}
@@ -98,6 +100,7 @@ final class MeshProbeClient implements AutoCloseable {
         Netlink inside = namespace.netlink()) {
       disconnect(host);
       host.change(
+          // The numbers are the MTU (0: default) and the PID of the namespace.
           LinkChanges.addVeth(
               new NewLink(DEVICE, HOST_MAC, 0, 0), new NewLink(DEVICE, CLIENT_MAC, 0, pid())));
       int hostEnd = Links.index(host, DEVICE);

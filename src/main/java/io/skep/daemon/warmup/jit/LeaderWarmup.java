@@ -76,11 +76,8 @@ final class LeaderWarmup implements AutoCloseable {
   }
 
   /**
-   * Runs the warm-up, which takes a few seconds, in a directory that it creates and deletes.
-   *
-   * @param engineProxy is not used for any request
-   * @param writes how many services to create and remove
-   * @return how many were created
+   * Creates and removes {@code writes} services in a few seconds, and returns how many were
+   * created. Creates and deletes the directory. No request uses {@code engineProxy}.
    */
   static int run(
       Path directory, Settings settings, SecretBox secretBox, EngineProxy engineProxy, int writes)
@@ -102,7 +99,7 @@ final class LeaderWarmup implements AutoCloseable {
             actors,
             "a warm-up",
             journal,
-            ViewArchive.NONE,
+            ViewArchive.NONE, // stores no snapshots of the state
             events -> {},
             view -> dependencies(settings, journal, secretBox, ids))) {
       system.awaitLeadership(LEADERSHIP_TIMEOUT);
@@ -124,7 +121,7 @@ final class LeaderWarmup implements AutoCloseable {
     } while (!system.view().current().tasks().isEmpty() && System.nanoTime() - deadline < 0);
   }
 
-  /** The dependencies of a leader that runs only the orchestration loops, and has no agents. */
+  /** The dependencies of a leader that runs only the orchestration loops, and has no nodes. */
   private static TermActors.Dependencies dependencies(
       Settings settings, SwarmJournal journal, SecretBox secretBox, IdSource ids) {
     NodeMonitoring monitoring =

@@ -57,7 +57,6 @@ public final class SkepLabels {
               ONLY_ON_CONTAINERS.stream())
           .toList();
 
-  /** All labels that Skep interprets on a service or its containers. */
   static final List<String> KNOWN =
       Stream.concat(
               VALID_ON_CONTAINERS.stream(),

@@ -29,7 +29,8 @@ import java.util.function.Supplier;
 /**
  * Plans the deployment that undoes a finished one. Unrelated later changes are kept; a later change
  * to the same field is a conflict, which refuses the undo. A "draft" is a deployment that is
- * planned but not started, and a "payload" is a secret or config.
+ * planned but not started, and a "payload" is a secret or config. A step changes an object {@code
+ * from} one version {@code to} another. A rollback re-creates a service with its "successor" ID.
  */
 public final class UndoDraft {
   private final SwarmView view;
@@ -48,7 +49,7 @@ public final class UndoDraft {
   public static Draft of(
       SwarmView view, DeploymentSpec spec, StackChanges applied, StackDraft.Context context) {
     UndoDraft undo = new UndoDraft(view, context);
-    StackChanges reverse = Reversal.of(applied, _ -> true, null);
+    StackChanges reverse = Reversal.of(applied, _ -> true, null); // all applied, none failed
     // Undoing an undo repeats the original deployment, so restore its depends_on conditions, which
     // the inverse has lost.
     Optional<StackChanges> original =
@@ -70,6 +71,7 @@ public final class UndoDraft {
         .existingNames()
         .forEach(name -> undo.warnings.add("volume " + name + " stays; an undo deletes no data"));
     new SecondWriterCheck(services, undo.warnings, undo.problems).check(view, spec.stack());
+    // Re-creates missing networks, and restores the labels of payloads that have not changed since.
     StackChanges changes =
         new StackChanges(
                 undo.references.networks(),
@@ -89,7 +91,7 @@ public final class UndoDraft {
     return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
   }
 
-  /** Whether to remove the object. New secret and config versions stay, for undoing the undo. */
+  /** Whether to remove the object. New secret and config versions stay, so a redo can use them. */
   private boolean shouldRemove(SharedObject object) {
     return !view.isGone(object.persistenceId())
         && !VolumeSteps.isDriverSecret(view, object)
@@ -136,6 +138,7 @@ public final class UndoDraft {
             null));
   }
 
+  /** Refuses if the spec has changed since, except in the label that retains anonymous volumes. */
   private Optional<ServiceStep> planRemoval(ServiceStep step, ServiceId id, Service current) {
     return ServiceUndo.isUntouched(
             current.spec(),
@@ -169,7 +172,7 @@ public final class UndoDraft {
             merged.spec(),
             merged.registryAuth(),
             merged.revision(),
-            ExitedServices.afterRevert(view, step, id)); // whether it stays exited
+            ExitedServices.afterRevert(view, step, id)); // if it had exited
     if (target.spec().equals(current.spec())) {
       return Optional.empty();
     }
