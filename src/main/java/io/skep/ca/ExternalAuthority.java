@@ -44,23 +44,19 @@ public final class ExternalAuthority {
     this.roots = roots;
   }
 
-  /**
-   * Creates a client that tries the URLs in order, and authenticates with the node's current
-   * credentials. The server's certificate must match its host name and chain to {@code roots}
-   * (PEM).
-   */
+  /** Tries the URLs in order. Each server's certificate must chain to {@code roots} (PEM). */
   public static ExternalAuthority of(Credentials credentials, List<String> urls, String roots) {
     return new ExternalAuthority(credentials, urls, roots);
   }
 
   /**
-   * Certifies the key of this request for this identity. The external CA chooses the validity.
+   * Returns a PEM certificate with its chain, for the request's key and this identity. The external
+   * CA chooses the validity.
    *
    * @param intermediates PEM, appended to the certificate; may be empty
    * @param trustedRoots PEM: the roots that nodes trust
-   * @return PEM of the certificate, followed by the rest of its chain
    * @throws SignerUnavailable if no URL gives a valid response
-   * @throws PkiException if the CA refuses, or certifies something else than was requested
+   * @throws PkiException if the CA refuses, or certifies something other than was requested
    */
   public String sign(
       String requestPem, Identity identity, String intermediates, String trustedRoots) {
@@ -70,11 +66,8 @@ public final class ExternalAuthority {
   }
 
   /**
-   * Has the external CA cross-sign the next root with the current root's key.
-   *
-   * @return PEM of an intermediate certificate
-   * @throws SignerUnavailable if no URL gives a valid response
-   * @throws PkiException if the CA refuses, or signs something other than this root
+   * Has the external CA cross-sign the next root with the current root's key, and returns the
+   * resulting intermediate certificate as PEM. Throws like {@link #sign}.
    */
   public String crossSign(String rootPem, String keyPem) {
     String crossSigned = requestCertificate(CrossSignRequest.of(rootPem, keyPem));
@@ -113,10 +106,7 @@ public final class ExternalAuthority {
     throw lastFailure;
   }
 
-  /**
-   * Allows TLS 1.2, because an external CA may not support 1.3. Unlike between nodes, host names
-   * are checked.
-   */
+  /** Unlike between nodes, checks host names, and allows TLS 1.2 because a CA may lack 1.3. */
   private SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

@@ -51,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The view (this manager's copy of the swarm state) shows an address as used only once the event
  * is applied. Until then it is reserved here, so that concurrent commands get different addresses.
+ * A one-off task runs a single command ({@code skep run}) for its "origin" service. {@code
+ * view.supports} tests whether the swarm's storage format is new enough for a feature.
  */
 public final class AddressReservations {
   /** The reservation of one address, and how many commands in progress use it. */
@@ -58,7 +60,6 @@ public final class AddressReservations {
 
   private final Map<AllocatedAddress, Reservation> reserved = new HashMap<>();
 
-  /** Adds the addresses of the service to a command that sets its spec. */
   public CompletableFuture<CommandResult> allocateForService(
       Supplier<SwarmView> views,
       ServiceId id,
@@ -104,7 +105,10 @@ public final class AddressReservations {
         .map(id -> noAddressLeft(view, id));
   }
 
-  /** Adds the addresses of the task to its assignment to a node. */
+  /**
+   * Adds to a task's assignment, for each network: the static IP address in its spec, else the
+   * address that it inherits from its slot (replica position), else the next free one.
+   */
   public CompletableFuture<CommandResult> allocateForTask(
       Supplier<SwarmView> views,
       TaskId id,
@@ -207,7 +211,6 @@ public final class AddressReservations {
             .toList();
   }
 
-  /** Adds the address to the command that connects a standalone container. */
   CompletableFuture<CommandResult> allocateForContainer(
       Supplier<SwarmView> views,
       NetworkId id,
@@ -261,7 +264,7 @@ public final class AddressReservations {
         .findFirst();
   }
 
-  /** Matches addresses reserved for another owner, so a repeated command gets the same again. */
+  /** Matches addresses reserved for other owners; a repeated command can reuse its own. */
   private Predicate<AllocatedAddress> reservedForOthers(String owner) {
     return each -> reserved.containsKey(each) && !reserved.get(each).owner().equals(owner);
   }

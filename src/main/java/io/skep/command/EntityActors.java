@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the persistent actor for each kind of entity. A decider turns an entity's commands into
- * events. The view is the current state of the whole swarm, built from the event log.
+ * events. The view is the current state of the whole swarm, built from the event log; {@code
+ * shared()} is its part with the objects other than nodes, services and tasks.
  */
 record EntityActors(PersistenceId persistenceId, InitialEntityStates states) {
   /**
@@ -74,7 +75,7 @@ record EntityActors(PersistenceId persistenceId, InitialEntityStates states) {
           fromViewEntry(
               new SubscriptionDecider(id),
               view -> view.shared().subscriptions().get(new SubscriptionId(id)));
-      case ACCESS -> // The policy has a CA once access control is on.
+      case ACCESS -> // The access policy has a CA once access control is on.
           fromView(
               new PolicyDecider(),
               view -> Optional.of(view.policy()).filter(policy -> policy.ca() != null));
@@ -86,7 +87,7 @@ record EntityActors(PersistenceId persistenceId, InitialEntityStates states) {
       case REQUEST -> EventSourcedEntity.create(persistenceId, new RequestDecider());
       case REFUSAL ->
           EventSourcedEntity.create(persistenceId, new SingleEventDecider<CommandRefused>());
-      // Findings about local volumes.
+      // Observations and decisions about local volumes.
       case DATA -> EventSourcedEntity.create(persistenceId, new SingleEventDecider<DataEvent>());
       case EXEC -> EventSourcedEntity.create(persistenceId, new ExecRecordDecider());
       case HISTORY -> EventSourcedEntity.create(persistenceId, new RetentionDecider());

@@ -357,7 +357,7 @@ public enum KnownDifference {
     return splitAtSpaces(keys);
   }
 
-  /** Describes the values for which the keys cause the difference; empty for all values. */
+  /** The values for which the keys cause the difference, empty for all; without keys, a topic. */
   public String when() {
     return when;
   }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the sessions of connected agents, and sends each the changes to its task assignments and
- * to the overlay networks. A view is a snapshot of the swarm state. Not thread-safe; owned by the
- * dispatcher actor.
+ * overlay networks. A view is a snapshot of the swarm state. A "draining" task's stop order waits
+ * until no node sends it new connections. Not thread-safe; owned by the dispatcher actor.
  */
 final class AgentSessions {
   private static final class Session {
@@ -76,7 +76,7 @@ final class AgentSessions {
   private final Map<NodeId, Long> generations = new HashMap<>();
   private final DrainingTasks draining;
 
-  /** The network state, and which part of it each node was sent; null while they need none. */
+  /** The network state, and which part of it each node needs; null while nodes need none. */
   private @Nullable NetworkScopes scopes;
 
   /** Adds the values from secret drivers to assignments before they are sent. */
@@ -129,7 +129,7 @@ final class AgentSessions {
     position =
         new LogPosition(
             branches.isEmpty() ? "" : branches.getLast().id(),
-            position == null ? view.index() : position.inherited(), // at the dispatcher's start
+            position == null ? view.index() : position.inherited(), // the first view's index
             view.index());
   }
 
@@ -165,10 +165,7 @@ final class AgentSessions {
     return sessions.containsKey(node);
   }
 
-  /**
-   * Sends the agents what the events changed for them. Skips task status changes, because agents
-   * report those themselves.
-   */
+  /** Sends agents the events' changes, except task statuses, which they report themselves. */
   void applyChanges(SwarmView before, SwarmView after, List<LoggedEvent> events, Instant now) {
     updatePosition(before);
     updatePosition(after);
@@ -218,7 +215,6 @@ final class AgentSessions {
     return () -> nodes.stream().map(NodeId::value);
   }
 
-  /** Records that the node has applied this network version to its kernel. */
   void onNetworksApplied(NodeId node, ActorRef<AgentMessage> agent, long version) {
     Session session = sessions.get(node);
     if (session != null && session.agent.equals(agent)) {
@@ -238,7 +234,7 @@ final class AgentSessions {
     send(deltas);
   }
 
-  /** Whether the node applied the version. A ready node without a session counts as not yet. */
+  /** Whether the node has applied the version or is not ready. A ready node needs a session. */
   private boolean hasApplied(SwarmView view, NodeId node, long version) {
     Session session = sessions.get(node);
     return view.node(node).filter(each -> each.value().isReady()).isEmpty()

@@ -35,8 +35,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes commands to the entities on this node while it is the leader. Otherwise, commands fail as
- * unavailable.
+ * Passes commands to this node's event-sourced entities while it is the leader. Otherwise, commands
+ * fail as unavailable. A "move" transfers local volumes between nodes.
  */
 public final class LeaderCommands implements Commands {
   /** Docker Swarm's message when there is no leader. */
@@ -60,7 +60,6 @@ public final class LeaderCommands implements Commands {
     return target != null;
   }
 
-  /** Completes when this node becomes the leader for the first time. */
   public CompletionStage<Void> firstLeadership() {
     return firstLeadership.minimalCompletionStage();
   }
@@ -128,6 +127,7 @@ public final class LeaderCommands implements Commands {
     return dispatch(commands -> commands.deployment(id, command, meta));
   }
 
+  /** The highest log index that an event subscriber has acknowledged, if not stored yet; or 0. */
   @Override
   public long highestUnstoredAck(SubscriptionId id) {
     Commands current = target;

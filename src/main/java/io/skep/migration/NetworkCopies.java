@@ -87,7 +87,7 @@ final class NetworkCopies {
     return options;
   }
 
-  /** Whether the subnet is left to the swarm. Such a step runs last, or it may take another's. */
+  /** Whether the swarm picks the subnet. Such steps run last, to take no other copy's subnet. */
   static boolean needsAutomaticSubnet(ImportStep step) {
     return step.work() instanceof CreateNetwork(NetworkSpec spec)
         && spec.usesOverlayDriver()

@@ -14,12 +14,10 @@ import java.util.stream.Stream;
 
 /**
  * Plans the import of cluster volumes from the old Docker Swarm (source) into Skep (target).
- * Neither sees the other's attachments, so a single-node volume is copied only after the old swarm
- * has detached it. Its services are copied first and wait, as Swarm may detach it only once they
- * are gone.
- *
- * @param detached the volumes that the user declares detached, whatever the old swarm reports
- * @param hasSecret whether the target has a secret, or gets it in this import
+ * Neither swarm sees the other's attachments, so a single-node volume is copied only after the old
+ * swarm has detached it. The services that mount it are copied first and wait, because Docker Swarm
+ * may detach it only after they are removed there. {@code detached} names the volumes that the user
+ * declares detached, and {@code hasSecret} tests whether the target has a secret or will get it.
  */
 record VolumeCopies(
     Inventory source, Inventory target, Set<String> detached, Predicate<String> hasSecret) {

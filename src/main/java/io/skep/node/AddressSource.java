@@ -67,16 +67,16 @@ public record AddressSource(Kind kind, String device, String seen, List<String> 
         .orElse(this);
   }
 
-  /** Whether the host should have the address. A fixed one never seen may be a NAT router's. */
+  /** Whether the host should have the address. A fixed one it never had may be a NAT router's. */
   boolean expects(String address) {
     return kind != Kind.FIXED || seen.equals(address);
   }
 
   /**
-   * Returns the address to use instead of a missing one; empty to keep waiting. The IP version
-   * stays the same, because the other nodes may not support the other version.
-   *
-   * @param routed the local address from which the host currently reaches its swarm
+   * Returns the address to use instead of a missing one; empty to keep waiting. Prefers a
+   * permanent, new address of the same interface with the longest common prefix. The IP version
+   * stays the same, because the other nodes may not support the other version. {@code routed}
+   * supplies the local address from which the host currently reaches its swarm.
    */
   Optional<String> replacement(
       String address,

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which tasks are replaced when they end, when, and how often. The restart history is part
  * of the view (the replicated state), so that it survives a change of leader. A {@code cause} is
- * the log index of the event that led to a decision.
+ * the log index of the event that led to a decision. A slot is one replica position of a service. A
+ * task is "wanted" until it is told to stop, and "due" once its restart delay is over. A node must
+ * be "vacated" if it is removed, down, leaving or past its drain deadline.
  */
 final class RestartSupervisor {
   /** How long a replacement waits for the old task to stop. */
@@ -178,7 +180,7 @@ final class RestartSupervisor {
     long graceNanos =
         Optional.ofNullable(blocker.task().spec().containerSpec())
             .map(ContainerSpec::stopGracePeriod)
-            .filter(_ -> !node.isSilent()) // the node still responds
+            .filter(_ -> !node.isSilent()) // only if the node still responds
             .orElse(0L);
     return Collections.max(
         List.of(created, blocker.task().updatedAt().plusNanos(graceNanos).plusNanos(graceNanos)));
@@ -193,7 +195,7 @@ final class RestartSupervisor {
         || (!other.isWanted() && service.isDrained(other.task().nodeId()));
   }
 
-  /** Returns the index of the last event waited for: the task's creation or an older task's end. */
+  /** Returns the log index of the task's creation or of an older task's end, whichever is last. */
   private static long causeOfStart(SlotTasks slot, SlotTask task) {
     return slot.olderThan(task).stream()
         .filter(SlotTask::hasEnded)

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the commands for one service at a time, from a view (snapshot) of the swarm's state. A
- * single planner covers replicas, restarts and updates, so that they never fill a slot twice.
+ * single planner covers replicas, restarts and updates, so that they never fill a slot (a replica
+ * position) twice. A task is "wanted" until it is told to stop, and "runnable" if it is wanted and
+ * has not ended. A command's {@code cause} is the log index of the event that led to it.
  */
 public final class ServicePlanner implements Planner<ServiceId> {
   static final String NAME = "orchestrator";
@@ -79,7 +81,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     if (service.service().isStopped()) {
       endUpdate(service);
     }
-    if (service.service().runsNoTasks() && !service.isJob()) {
+    if (service.service().runsNoTasks() && !service.isJob()) { // as when stopped
       SlotTasks.byNumber(service.view(), service.id()).stream()
           .flatMap(slot -> slot.wantedTasks().stream())
           .forEach(
@@ -105,10 +107,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     return () -> null;
   }
 
-  /**
-   * Completes any update or rollback of a stopped service immediately, because the Docker CLI would
-   * otherwise wait for tasks that never come.
-   */
+  /** Ends a stopped service's update or rollback, or the Docker CLI would wait for its tasks. */
   private static void endUpdate(ServiceContext service) {
     UpdateStatus status = service.service().updateStatus();
     if (status == null || status.completedAt() == null) {
@@ -155,7 +154,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
       case NodeEvent.ManagerStatusChanged changed -> Set.of();
       case NodeEvent.NetworksRepaired repaired -> Set.of();
       case NodeEvent changed -> affectedByNode(before, after, new NodeId(event.id()));
-      case DataEvent.SlotsReturned changed -> // back to older copies of their volumes
+      case DataEvent.SlotsReturned changed -> // slots went back to older copies of their volumes
           changed.services().stream()
               .flatMap(name -> after.serviceNamed(name).stream())
               .collect(Collectors.toSet());
@@ -169,7 +168,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
     };
   }
 
-  /** A move transfers local volumes between nodes; "homes" are the nodes that hold them. */
+  /** A move transfers local volumes between nodes; a service's "homes" are the nodes with them. */
   private static boolean mayBeAffectedByMove(
       SwarmView view, MoveId id, @Nullable Versioned<Service> service) {
     String name = service == null ? "" : service.value().name();
@@ -180,7 +179,7 @@ public final class ServicePlanner implements Planner<ServiceId> {
             .anyMatch(use -> use.service().equals(name));
   }
 
-  /** Whether an update made the task, which may wait for an unhealthy node with its volumes. */
+  /** Whether an update created the task and its slot has local volumes, for which it may wait. */
   private static boolean isUpdateWithLocalData(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -188,14 +187,14 @@ public final class ServicePlanner implements Planner<ServiceId> {
         .isPresent();
   }
 
-  /** Ignores a status unless the task runs, ended, is pending, or is ready to replace another. */
+  /** Replans if a task runs, ended, is pending, waits for its predecessor, or can replace it. */
   private static Set<ServiceId> affectedByStatus(
       SwarmView before, SwarmView after, LoggedEvent event, TaskEvent.TaskStatusChanged changed) {
     TaskState state = changed.status().state();
     Task task = after.task(new TaskId(event.id())).map(Versioned::value).orElse(null);
     if (state != null && state.isTerminal()) {
       Set<ServiceId> services = new HashSet<>(serviceOf(after, after, event));
-      // The cleanup of ended tasks may already have removed it.
+      // The cleanup of ended tasks may already have removed the task from "after".
       after
           .task(new TaskId(event.id()))
           .or(() -> before.task(new TaskId(event.id())))

@@ -115,7 +115,6 @@ public record NetworkUpdate(
       publishing = Immutable.sortedOrEmpty(publishing);
     }
 
-    /** A service whose ports are published on every address. */
     public ServiceEndpoint(
         String id,
         String name,
@@ -161,7 +160,7 @@ public record NetworkUpdate(
       return container + " " + network;
     }
 
-    /** Returns a standalone container's ID, or the key that its node gave it before that. */
+    /** Returns a standalone container's ID, or its temporary key if it had no ID when attached. */
     public String container() {
       return id.substring(id.indexOf('.') + 1, Math.max(id.indexOf('.') + 1, id.indexOf(' ')));
     }

@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One scheduling round. Each pending task is first classified: it waits, goes straight to the node
- * with its local volumes or its reusable container, or joins a group of equal tasks. {@link
- * #finish} then spreads the groups over the remaining capacity.
+ * with its local volumes ("data") or its reusable container, or joins a group of equal tasks.
+ * {@link #finish} then spreads the groups over the remaining capacity.
  *
- * <p>The view is the swarm's state. A {@link Claim} is what a task occupies on a node, and a {@link
- * FilterPipeline} is the chain of filters that a node must pass.
+ * <p>The view is the swarm's state. A slot is a replica position. A {@link Claim} is what a task
+ * occupies on a node, and a {@link FilterPipeline} is the chain of filters that a node must pass.
+ * The volume filter "applies" only to tasks with cluster (CSI) volumes. A "move" transfers local
+ * volumes between nodes, and a "rebalance" is an update that spreads a service's tasks anew.
  */
 final class PlacementRound {
   private final PendingTasks pending;
@@ -180,7 +182,7 @@ final class PlacementRound {
     FilterPipeline pipeline = otherFilters.and(volumeFilter(task));
     NodeInfo node = task.nodeId() == null ? null : nodes.get(task.nodeId());
     if (node == null) {
-      pending.markTried(id);
+      pending.markTried(id); // the node is gone
     } else if (pipeline.fits(node)) {
       reserve(id, ResourceDemand.of(group), node);
     } else {
@@ -238,7 +240,7 @@ final class PlacementRound {
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
-        pending.retryEachRound(id); // A placeholder may be dropped, or the data policy may change.
+        pending.retryEachRound(id); // Placeholders, or the policy on leaving data, may change.
       }
     }
   }
@@ -251,7 +253,10 @@ final class PlacementRound {
     return Stream.of(true, false).map(byHealth::get).toList();
   }
 
-  /** Places one task with cluster volumes. Each slot has its own, so they are not batched. */
+  /**
+   * Places one task with cluster volumes, which differ by slot. Prefers a node that has them
+   * attached, then one that suits all services that share them, then any node.
+   */
   private void placeWithVolumes(TaskId id) {
     Task task = pending.task(id);
     TaskGroup group = TaskGroup.of(task);
@@ -294,7 +299,7 @@ final class PlacementRound {
     }
   }
 
-  /** Returns the nodes that suit all services sharing the task's volume; none if unconstrained. */
+  /** Returns the nodes that meet the constraints of all services sharing the volume, if any. */
   private List<NodeInfo> nodesForSharingServices(Task task) {
     List<ConstraintFilter> constraints = VolumeSharers.constraints(locality.view(), task);
     return constraints.isEmpty()

@@ -38,11 +38,9 @@ public record Deployments(
   private static final int MAX_ENDED = 1_000;
 
   /**
-   * A change that a deployment has made to a service.
-   *
-   * @param revision the resulting revision of the service; 0 for a removal
-   * @param rolledBack why someone else has since rolled the service back; null if nobody has.
-   *     Stored here because the next scaling would clear it from the service's own status.
+   * A change that a deployment has made to a service, with the resulting revision (0 for a
+   * removal). {@code rolledBack} is why someone else has since rolled the service back, or null. It
+   * is stored here because the next scaling would clear it from the service's own status.
    */
   public record Applied(long revision, Instant time, @Nullable String rolledBack) {}
 
@@ -77,6 +75,7 @@ public record Deployments(
         .anyMatch(failure -> service.equals(failure.service()));
   }
 
+  /** The key in {@link #underWay}: "+ID" for a deployment's change, "-ID" for its rollback's. */
   private static String key(DeploymentCause cause, ServiceId service) {
     return (cause.rollback() ? "-" : "+") + service;
   }
@@ -92,6 +91,7 @@ public record Deployments(
           all.plus(id, Versioned.created(after, logged.index())),
           underWay.plus(id, HashTreePMap.empty()));
     }
+    // The last argument says whether the event changes the desired state.
     var next = all.plus(id, before.with(after, logged.index(), event instanceof DeploymentFailed));
     return after.state().hasEnded()
         ? new Deployments(next, underWay.minus(id))
@@ -170,7 +170,6 @@ public record Deployments(
     return new Deployments(all, next);
   }
 
-  /** Returns the view with these deployments, at the index of the event. */
   SwarmView storeIn(SwarmView view, LoggedEvent logged) {
     return view.withShared(logged.index(), view.shared().withDeployments(this));
   }

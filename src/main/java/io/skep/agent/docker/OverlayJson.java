@@ -61,14 +61,13 @@ final class OverlayJson {
     return body.put("EnableIPv6", ipv6);
   }
 
-  /** Whether an engine network implements an overlay of the swarm. */
   static boolean isOverlay(JsonNode network) {
     return !EngineNetworks.swarmId(network).isEmpty()
         && OverlayNames.isOverlayBridge(
             network.path("Options").path(OverlayNames.BRIDGE_NAME_OPTION).asText());
   }
 
-  /** Whether an overlay has its gateway address on the host, as Skep 0.2.0 created it. */
+  /** Whether an overlay has its gateway address on the host, as those from Skep 0.2.0 do. */
   static boolean hasGatewayOnHost(JsonNode overlay) {
     return !overlay.path("Labels").has(TaskLabels.NETWORK_INTERNAL);
   }

@@ -82,7 +82,7 @@ public record PacketSizes(int hostMtu, boolean ipv6) {
 
   /** Returns advice for the user on how to fit the networks to a measured path MTU. */
   public String remedy(Collection<OverlayNetwork> networks, int pathMtu) {
-    // An interface may pass a few bytes more than its MTU.
+    // A measured path MTU may be a few bytes above the interface's MTU.
     int suggestedMtu =
         underlayMtu() < NetworkMtu.DEFAULT_MTU ? Math.min(pathMtu, underlayMtu()) : pathMtu;
     List<String> names =

@@ -10,10 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A static entry of the neighbour table or of a forwarding database (FDB).
- *
- * @param device the index of the device
- * @param address the IP address that has the MAC; for VXLAN, the remote host; empty in a bridge
+ * A static entry of the neighbour table or of a forwarding database (FDB). The device is an index.
+ * The address is the IP address that has the MAC; for VXLAN, the remote host; empty in a bridge.
  */
 public record Neighbour(Table table, int device, String mac, String address) implements TableEntry {
   // From linux/rtnetlink.h, neighbour.h and sys/socket.h.

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the stop signal of a task that no longer gets new connections, so that no request is lost.
- * Waiting costs nothing while another task of the service is ready. Otherwise clients are refused
- * in the meantime, so the delay is short.
+ * Waiting is harmless while another task of the service is ready. Otherwise clients are refused in
+ * the meantime, so the delay is short.
  */
 final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
@@ -35,7 +35,7 @@ final class Drain {
     CLIENTS,
     /** All its open requests. */
     REQUESTS,
-    /** Requests within {@link #LAST_TASK_TIMEOUT}; an idle WebSocket looks like an old request. */
+    /** Requests newer than {@link #LAST_TASK_TIMEOUT}; older ones may be idle WebSockets. */
     RECENT_REQUESTS,
     NOTHING
   }
@@ -65,7 +65,6 @@ final class Drain {
         && hasOtherReadyTask(state, task);
   }
 
-  /** Waits until an unhealthy task may be stopped. */
   static void awaitWithdrawal(Supplier<NetworkState> state, String task, Duration timeout)
       throws InterruptedException {
     long begin = System.nanoTime();

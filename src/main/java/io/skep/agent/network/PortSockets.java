@@ -24,7 +24,7 @@ import java.util.Map;
 final class PortSockets implements Closeable {
   private final Map<String, NetworkChannel> held = new HashMap<>();
 
-  /** Whether file descriptors have run out, so that further ports are only tested, not held. */
+  /** Whether file descriptors have run out, so that further ports are tested but not reserved. */
   private boolean outOfFds;
 
   /**
@@ -68,7 +68,7 @@ final class PortSockets implements Closeable {
       if (outOfFds || held.isEmpty()) {
         throw e;
       }
-      release(held.keySet().iterator().next());
+      release(held.keySet().iterator().next()); // frees a descriptor for tests
       outOfFds = true;
       return open(name, reuseAddress);
     }

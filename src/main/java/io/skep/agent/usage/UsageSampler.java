@@ -34,7 +34,7 @@ public final class UsageSampler {
 
   private record Sample(Instant time, long tick, ContainerUsage usage) {}
 
-  /** A task. The container ID is null unless it runs, and the sample null until the first. */
+  /** The container ID is null unless the task runs; {@code last} is null until sampled. */
   private record TrackedTask(
       UsageHistory.Key key, @Nullable String container, @Nullable Sample last) {}
 
@@ -89,7 +89,6 @@ public final class UsageSampler {
     tasks.remove(id);
   }
 
-  /** Returns the time until the next sample is due. */
   public Duration untilNextSample() {
     long interval = settings.interval().toMillis();
     // Aim slightly late, so that an early timer does not sample the same tick again.

@@ -45,8 +45,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Answers Docker Compose's {@code GET /containers/json} for a stack. Lists the current container of
- * each slot, from all nodes that are up, and hides the stopped Compose containers that the stack
- * has replaced. Methods block.
+ * each slot (replica), from all nodes that are up, and hides the stopped Compose containers that
+ * the stack has replaced. The view is the swarm's state. Methods block.
  */
 record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks, Rights rights) {
   private static final int MAX_CONCURRENT_NODES = 16;
@@ -146,7 +146,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     return entry;
   }
 
-  /** Adds a routing-mesh port, which the engine lists as only exposed, as a published port. */
+  /** Lists a routing-mesh port as published on the scope's addresses; the engine says "exposed". */
   private static void publish(ArrayNode ports, PortConfig port, PublishScope scope) {
     String protocol = Objects.requireNonNullElse(port.protocol(), "tcp");
     ports.removeIf(

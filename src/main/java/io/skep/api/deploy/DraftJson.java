@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** Renders a draft, the plan of a deployment that has not started, as JSON or as text. */
 public record DraftJson(Draft draft, SecretMasking masking) {
-  /** Returns one line for each change, for the person who approves it. */
+  /** Returns one line for each change, for the person who approves the deployment. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     objects()
@@ -125,7 +125,7 @@ public record DraftJson(Draft draft, SecretMasking masking) {
   }
 
   private void service(ObjectNode json, ServiceStep step, DeploymentForecast.Outcome outcome) {
-    // "told": a one-line summary
+    // The field "told" is a one-line summary.
     json.put("name", step.name()).put("action", step.action().apiName()).put("told", summary(step));
     json.set("differences", Difference.json(differences(step)));
     step.dependencies().stream().map(Dependency::service).forEach(json.putArray("after")::add);
@@ -178,6 +178,7 @@ public record DraftJson(Draft draft, SecretMasking masking) {
         : "the same spec, to store registry credentials, or to try again, which replaces outdated tasks";
   }
 
+  /** Compares the current spec with the resulting one, in which automation's changes are kept. */
   private List<Difference> differences(ServiceStep step) {
     ServiceStep.Version to = step.to();
     if (to == null) {

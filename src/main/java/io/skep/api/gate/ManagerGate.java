@@ -64,7 +64,6 @@ public final class ManagerGate {
     return lifecycle.activeSwarm().orElseThrow(this::notManagerError);
   }
 
-  /** Returns the 503 error of a non-manager: it is locked, a worker, or not in a swarm. */
   public ApiException notManagerError() {
     return new ApiException(UNAVAILABLE, noManagerMessage());
   }
@@ -139,7 +138,7 @@ public final class ManagerGate {
     return request -> (request.isDryRun() ? local : onLeader).handle(request);
   }
 
-  /** Wraps a handler to run on the leader; on a non-manager it runs locally, to report that. */
+  /** Wraps a handler to run on the leader. A non-manager runs it locally, to return its error. */
   public Handler onLeader(Handler handler) {
     return request ->
         mayFreeSpace(request)
@@ -149,7 +148,7 @@ public final class ManagerGate {
             : afterStartup(() -> runOnLeader(handler, request));
   }
 
-  /** Whether the request may free disk space: a delete, a prune, or a service or node update. */
+  /** Whether the request may free disk space, so that it may write even when the disk is full. */
   private static boolean mayFreeSpace(ApiRequest request) {
     return request.method().equals("DELETE")
         || SPACE_FREEING_PATHS.matcher(request.path()).matches();
@@ -235,7 +234,7 @@ public final class ManagerGate {
 
   /**
    * Whether {@code swarm} is no longer this node's active swarm, because the node has left, was
-   * demoted or has reopened since the request began. A read must then be repeated.
+   * demoted or has reopened the swarm since the request began. A read must then be repeated.
    */
   public static boolean isSuperseded(SwarmLifecycle lifecycle, ActiveSwarm swarm) {
     return lifecycle.activeSwarm().filter(swarm::equals).isEmpty();
@@ -293,14 +292,12 @@ public final class ManagerGate {
     };
   }
 
-  /** Throws {@link ApiException} 503 if this daemon is in a swarm. */
   public void requireNotInSwarm() {
     if (lifecycle.state() != LocalNodeState.INACTIVE) {
       throw new ApiException(UNAVAILABLE, ALREADY_IN_SWARM);
     }
   }
 
-  /** Throws {@link ApiException} 503 if this daemon is not in a swarm. */
   public void requireInSwarm() {
     if (lifecycle.state() == LocalNodeState.INACTIVE) {
       throw new ApiException(UNAVAILABLE, NOT_IN_SWARM);

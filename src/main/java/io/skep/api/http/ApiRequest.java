@@ -98,7 +98,6 @@ public record ApiRequest(
     return with(id, other, body, readRights);
   }
 
-  /** Returns the same request for a client who may see only what these rights cover. */
   public ApiRequest withReadRights(Rights rights) {
     return with(id, rawQuery, body, rights);
   }
@@ -129,9 +128,7 @@ public record ApiRequest(
     }
   }
 
-  /**
-   * Returns the part of the path with this name in the route's pattern; throws if there is none.
-   */
+  /** Returns a variable of the route's pattern, such as "id"; throws if there is none. */
   public String variable(String name) {
     String value = variables.get(name);
     if (value == null) {
@@ -151,10 +148,8 @@ public record ApiRequest(
   }
 
   /**
-   * Parses the {@code filters} parameter, in either of Docker's two JSON forms.
-   *
-   * @param errorStatus the status of the {@link ApiException} for a malformed parameter: Docker
-   *     Engine sends 400 for services, 500 for tasks, nodes and events
+   * Parses the {@code filters} parameter, in either of Docker's JSON forms. A malformed one gives
+   * {@code errorStatus}: Docker Engine sends 400 for services, 500 for tasks, nodes and events.
    */
   public Map<String, List<String>> filters(int errorStatus) {
     return Filters.parse(query.text("filters"), errorStatus);
@@ -164,12 +159,11 @@ public record ApiRequest(
     return query().flag("dryRun");
   }
 
-  /** Whether the client's read rights are restricted. Only this manager knows those rights. */
+  /** Whether the client's read rights are restricted. A forwarded request loses the restriction. */
   public boolean isRestricted() {
     return !readRights.equals(Rights.ALL);
   }
 
-  /** Whether the client may read an object with these labels. */
   public boolean canRead(Kind kind, @Nullable Map<String, String> labels) {
     return !isRestricted()
         || readRights.allows(new Action(Verb.READ, kind, labels == null ? Map.of() : labels));

@@ -21,7 +21,7 @@ final class ClientQuotas {
   static final int TOO_MANY_REQUESTS = 429;
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  /** Uncounted memory per request or stream, so that large ones cannot block small ones. */
+  /** The first bytes of each request or stream are free, so large ones cannot block small ones. */
   private static final long UNCOUNTED_BYTES = 64 << 10;
 
   private static final class Client {
@@ -103,7 +103,6 @@ final class ClientQuotas {
       throwIfExceeded(exceededLimit);
     }
 
-    /** Counts a mutating request against the client's writes per second. */
     void countWrite() {
       long writes;
       synchronized (ClientQuotas.this) {
@@ -155,8 +154,8 @@ final class ClientQuotas {
     }
 
     /**
-     * Reserves more memory, or throws 429. One client may use half of the total limit. If no other
-     * request uses counted memory, it always succeeds, because the size limits have allowed it.
+     * Reserves more memory, or throws 429. One client may use half of the total limit. Never throws
+     * if no other request uses counted memory, because a single request has its own size limits.
      */
     void reserve(long moreBytes) {
       synchronized (ClientQuotas.this) {

@@ -22,7 +22,9 @@ import java.util.function.Supplier;
 
 /**
  * Lists the networks of the swarm together with those of the local Docker Engine. A "backing"
- * network is the engine network that Skep creates on a node for a swarm network.
+ * network is the engine network that Skep creates on a node for a swarm network; {@code forClient}
+ * rewrites its JSON to look like the swarm network. A view is a snapshot of the swarm's state, and
+ * {@code shared()} is its part with the networks.
  */
 final class NetworkList implements Handler {
   private final LocalNetworks local;
@@ -75,7 +77,6 @@ final class NetworkList implements Handler {
     return all;
   }
 
-  /** Adds those of the engine's networks that the client may read. */
   private static void addLocal(ArrayNode all, Iterable<JsonNode> networks, ApiRequest request) {
     for (JsonNode network : networks) {
       Map<String, String> labels = new HashMap<>();

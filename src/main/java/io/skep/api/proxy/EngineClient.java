@@ -45,7 +45,6 @@ public final class EngineClient {
     return address;
   }
 
-  /** A response with its complete body. */
   public record Response(ResponseHead head, ByteString body) {}
 
   Duplex open() throws IOException {

@@ -54,7 +54,7 @@ public final class ImageDigestResolver {
   }
 
   private CompletionStage<ApiResponse> pinAndHandle(ApiRequest request, Handler handler) {
-    gate.activeSwarm();
+    gate.activeSwarm(); // throws unless this node is a manager
     JsonNode spec = request.json();
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("");
     if (image.isEmpty()

@@ -141,7 +141,7 @@ final class LogStream implements ViewListener {
     for (TaskId id : selector.tasks().apply(view)) {
       Versioned<Task> entry = view.tasks().get(id);
       if (!closed && entry != null && hasStarted(entry.value())) {
-        progress.recordPid(id, entry.value().status().pid());
+        progress.recordPid(id, entry.value().status().pid()); // a new PID means a restart
         progress
             .optionsToOpen(id, firstScan ? query.options() : query.optionsFromStart())
             .ifPresent(options -> next.add(new PendingReader(id, entry.value(), options)));
@@ -241,7 +241,7 @@ final class LogStream implements ViewListener {
               + next.task().serviceId()
               + ",com.docker.swarm.task.id="
               + id;
-      // With a tail, resume from now: a second tail would miss lines written during an outage.
+      // With a tail, resume from now: applying the tail again would skip lines of an outage.
       this.lastLineTime = options.tail() < 0 ? null : Instant.now();
     }
 

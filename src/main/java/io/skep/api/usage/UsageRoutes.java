@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code GET /skep/v1/services/{id}/usage} and {@code GET /skep/v1/nodes/{id}/usage}: CPU and
- * memory charts. Managers store no samples, but query the nodes for each request.
- *
- * @param interval this manager's sampling interval, which is a chart's shortest step
+ * memory charts, with "marks" for deployments and task failures. Managers store no samples, but
+ * query the nodes for each request. A slot is a replica of a service. {@code interval} is this
+ * manager's sampling interval, which is a chart's shortest step.
  */
 public record UsageRoutes(
     ManagerGate gate,
@@ -93,7 +93,7 @@ public record UsageRoutes(
               Map<String, AgentAnswer> reports = new TreeMap<>(answers.nodes());
               reports
                   .entrySet()
-                  .removeIf(
+                  .removeIf( // A missing report matters only if the node had tasks.
                       each ->
                           !(each.getValue() instanceof UsageReport)
                               && !nodesWithTasks.contains(new NodeId(each.getKey())));

@@ -82,7 +82,6 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     }
   }
 
-  /** Returns the pieces that overlap the {@link #chain} but are not part of it. */
   public List<Piece> overlappingPieces() {
     Set<Piece> chain = Set.copyOf(chain());
     return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(OLDEST_FIRST).toList();
@@ -112,7 +111,6 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
         .findFirst();
   }
 
-  /** Returns the last piece that ends before the event with this index. */
   Optional<Piece> pieceBefore(long index) {
     return pieces.stream()
         .filter(piece -> piece.lastIndex() < index)

@@ -26,7 +26,7 @@ record CurrentObjects(SwarmView view) {
     return select(kind, (id, name) -> filter.test(id)).toList();
   }
 
-  /** Returns the objects with a name: all such nodes, but only the newest of other kinds. */
+  /** Returns the objects with a name; of deployments, volumes and tasks only the newest. */
   List<NamedObject> named(EntityKind kind, String text) {
     // These names may repeat: a force-removed volume may still be detaching from its nodes.
     if (kind == EntityKind.DEPLOYMENT || kind == EntityKind.VOLUME) {

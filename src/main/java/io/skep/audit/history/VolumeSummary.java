@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes, for users, an event of a cluster (CSI) volume, given the swarm's state before it. */
+/**
+ * Summarizes, for users, an event of a cluster (CSI) volume, given the swarm's state before it. A
+ * task is "granted" the volume, and "returns" it when it stops using it. The volume is "released"
+ * when it is taken from a node by force, "doubted" when lost events may have attached it to other
+ * nodes (the suspects), and "suspended" because the swarm from before a restore may still use it.
+ */
 final class VolumeSummary {
   private final String actor; // Who caused the event.
   private final String subject; // The volume, as shown to users.

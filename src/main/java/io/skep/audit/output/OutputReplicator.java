@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates the stored output of failed tasks to the other managers, for the duration of one
- * leader term. It compares the copies once, and then forwards each change. Each other manager gets
- * its own thread, so that an unreachable one delays no other. Thread-safe.
+ * Replicates the stored logs of failed tasks (one {@link KeptOutput} per service) to the other
+ * managers, during one leader term. It compares the copies once, then forwards each change. Each
+ * manager gets its own thread, so that an unreachable one delays no other. Thread-safe.
  */
 final class OutputReplicator {
   private static final Logger LOG = LoggerFactory.getLogger(OutputReplicator.class);
@@ -38,7 +38,7 @@ final class OutputReplicator {
     /** Whether the copy's content from before this term has been merged into the leader's. */
     boolean merged;
 
-    boolean dropped;
+    boolean dropped; // the manager was removed, or has a new address
 
     Copy(String address) {
       this.address = address;
@@ -81,7 +81,7 @@ final class OutputReplicator {
     notifyAll();
   }
 
-  /** Waits until a majority's copies are merged into the local one, which then has all removals. */
+  /** Waits until a majority's copies are merged into the local one, so it misses no deletion. */
   synchronized boolean awaitMajorityMerged(Duration timeout) {
     return await(timeout, () -> isMajority(copies.values().stream().filter(copy -> copy.merged)));
   }

@@ -48,6 +48,7 @@ final class TrackedService {
     removed = true;
   }
 
+  /** Makes the task its slot's newest. The previous one counts only while it still runs. */
   void addTask(TrackedTask task) {
     TrackedTask previous = newestBySlot.put(slot(task), task);
     if (previous != null) {

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks up the digests of image tags with HEAD requests, which no registry counts as pulls.
- * Connects as Docker Engine would: through its mirrors and proxies, and with its certificates.
+ * Connects as Docker Engine would: through its mirrors and proxies, and with its certificates. If
+ * HEAD fails, the result is {@code NeedsEngine}: the engine may still be able to fetch the digest.
  */
 public final class Registries implements DigestSource {
   private static final Logger LOG = LoggerFactory.getLogger(Registries.class);

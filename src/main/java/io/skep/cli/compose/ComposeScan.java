@@ -37,7 +37,7 @@ final class ComposeScan {
   private final Map<String, JsonNode> volumes = new TreeMap<>();
   private final Map<String, List<Path>> envFilesBySecret = new HashMap<>();
 
-  /** The rules (Compose's or Swarm's), project name and Docker context in the files, or empty. */
+  /** The format (Compose or stack), project name and Docker context in the files, or empty. */
   private String declaredFormat = "";
 
   private String declaredName = "";

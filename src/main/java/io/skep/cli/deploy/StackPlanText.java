@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Prints a deployment's plan as text. */
+/** Prints a deployment's plan as text. Its field "whole" means that it was fully simulated. */
 final class StackPlanText {
   private static final String DETAIL_INDENT = "           ";
   private static final int MAX_LISTED_NODES = 8;
@@ -77,7 +77,7 @@ final class StackPlanText {
     return service.path("action").asText().equals("keep");
   }
 
-  /** Prints the steps other than services that come before, or after, the services. */
+  /** Prints non-service steps: removals and starts after the services, the rest before. */
   private static void printObjects(PrintWriter out, JsonNode plan, boolean afterServices) {
     for (JsonNode object : plan.path("objects")) {
       String action = object.path("action").asText();

@@ -26,7 +26,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * {@code skep upgrade nodes}: installs Skep's Debian package host by host, while containers keep
  * running. A "format" is the version of the stored events: the one that the swarm writes, or the
- * newest that a node or release can read.
+ * newest that a node or release can read. A node still under maintenance is always included. Run
+ * from a script without {@code --yes}, it asks if there is a terminal, and otherwise fails.
  */
 public record NodeUpgrades(
     CommandSpec spec,
@@ -193,7 +194,7 @@ public record NodeUpgrades(
     }
   }
 
-  /** Labels a service to stay on the node with its volumes. For leaders before Skep 0.5.0. */
+  /** Labels a service "never" to leave the node with its volumes. For leaders before Skep 0.5.0. */
   private static void pinToData(RollingMaintenance maintenance, String id) {
     JsonNode service = maintenance.managers().get("/services/" + id);
     ObjectNode changed = service.path("Spec").deepCopy();

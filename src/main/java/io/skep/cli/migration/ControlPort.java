@@ -86,7 +86,6 @@ record ControlPort(String host, int port) {
     }
   }
 
-  /** Fails if another program on this host is bound to the Raft port. */
   void requireFreeRaftPort() {
     int raft = new NodePorts(port).raft();
     try (ServerSocket socket = new ServerSocket()) {

@@ -17,10 +17,8 @@ import java.util.List;
 
 /**
  * Backs up and restores the engine's {@code swarm} directory, which leaving Docker Swarm deletes.
- * The backup uses hard links, because a copy could miss the last entries of the Raft log.
- *
- * @param root the engine's data directory
- * @param backupDir where the backup is stored once the host has migrated
+ * The backup uses hard links, because a copy could miss the last entries of the Raft log. It begins
+ * in {@code root} (the engine's data directory) and moves to {@code backupDir} after the migration.
  */
 record SwarmDirectory(Path root, Path backupDir) {
   private static final String STATE_FILE = "docker-state.json";
@@ -46,7 +44,6 @@ record SwarmDirectory(Path root, Path backupDir) {
     return Files.exists(swarm.resolve(STATE_FILE)) && Files.exists(swarm.resolve(CERTIFICATE_FILE));
   }
 
-  /** Fails unless the backup or the live directory holds complete swarm state. */
   void requireComplete() {
     if (!isComplete(stateDir()) && !isComplete(liveDir())) {
       throw new CommandFailed(
@@ -55,7 +52,7 @@ record SwarmDirectory(Path root, Path backupDir) {
     }
   }
 
-  /** Reads the node's identity from its certificate; the engine omits it without a manager. */
+  /** Reads the node's identity from its certificate, as the engine's API may need a manager. */
   Identity node() throws IOException {
     Path file = stateDir().resolve(CERTIFICATE_FILE);
     return Identity.of(Pem.firstCertificate(Files.readString(file)))
@@ -86,7 +83,7 @@ record SwarmDirectory(Path root, Path backupDir) {
     return PlainJson.MAPPER.readTree(stateDir().resolve(file).toFile());
   }
 
-  /** Hard-links the live files. An earlier backup stays if the engine is already deleting them. */
+  /** Hard-links the live files; keeps an earlier backup if the engine is deleting those files. */
   void backUp() throws IOException {
     Path next = root.resolve("swarm.skep.new");
     Directories.delete(next);

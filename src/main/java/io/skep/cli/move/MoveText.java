@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Prints a volume move's plan and progress. A "part" is a group of slots that move together. */
+/**
+ * Prints the plan and progress of a move, which transfers local volumes to another node. A "part"
+ * is a group of slots (replicas, such as {@code db.1}) that move together.
+ */
 final class MoveText {
   private static final int PROGRESS_STEPS = 10;
 
@@ -48,7 +51,7 @@ final class MoveText {
     }
   }
 
-  /** Prints a line for each part that has progressed since the last call. */
+  /** Prints each part's new progress. "replaced" lists the target's own volumes, set aside. */
   void printChanges(JsonNode move) {
     JsonNode parts = move.path("parts");
     for (int i = 0; i <= move.path("part").asInt(); i++) { // up to the current part
@@ -102,7 +105,6 @@ final class MoveText {
     }
   }
 
-  /** Returns what a move is doing, or how it has ended. */
   static String state(JsonNode move) {
     String to = move.path("parts").path(move.path("part").asInt()).at("/to/name").asText();
     JsonNode progress = move.path("progress");

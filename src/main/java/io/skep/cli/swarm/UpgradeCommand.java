@@ -75,7 +75,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       if (step.equals("defaults")) {
         return adoptDefaults(api);
       }
-      if (step.equals("finish") && consent.needsPreview(ScriptDefault.ACTS)) {
+      if (step.equals("finish") && consent.needsPreview(ScriptDefault.ACTS)) { // not in scripts
         print(api.get("/skep/v1/upgrade"), consent.previewWriter());
         if (!consent.confirm("turn the new features on, after which no node can be downgraded")) {
           return 0;
@@ -132,7 +132,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         format < status.path("newest").asInt()
             ? describeDowngrade(status)
             : "The upgrade is finished.");
-    status.path("suspended").forEach(each -> out.println(each.asText()));
+    status.path("suspended").forEach(each -> out.println(each.asText())); // paused features
     if (!status.path("newerDefaults").isEmpty()) {
       out.printf(
           "It keeps the defaults of Skep %s; 'skep upgrade defaults' shows the newer ones.%n",

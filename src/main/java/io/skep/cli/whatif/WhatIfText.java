@@ -10,7 +10,8 @@ import java.time.Duration;
 
 /**
  * Prints the report of {@code skep what-if}, which compares what happened (the JSON fields named
- * {@code was}) with a simulation ({@code would}).
+ * {@code was}) with a simulation ({@code would}). A {@code shortage} is time with too few running
+ * tasks, and {@code open} means that a task would still wait for a node at the end.
  */
 final class WhatIfText {
   private static final int GIB_SHIFT = 30;

@@ -109,6 +109,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
         });
   }
 
+  /** Connects the container to the gateway network or disconnects it, as its networks require. */
   @Override
   public CompletionStage<Void> onNetworksChanged(String container) {
     return async(
@@ -144,7 +145,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
     }
   }
 
-  /** Only logs a failure, because the container's networks have already been changed. */
+  /** Waits until the node has applied the change. Only logs a failure, as the change is made. */
   private void updateNetworks(String container) {
     try {
       networks.awaitApplied();

@@ -25,7 +25,7 @@ final class DiskConditions {
   private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
   private static final int MOUNT_POINT_FIELD = 4;
 
-  /** Since Linux 6.15, ext4 stays "rw" after an error, and adds one of the last two. */
+  /** Since Linux 6.15, ext4 stays "rw" after an error, and adds "emergency_ro" or "shutdown". */
   private static final Set<String> READ_ONLY_OPTIONS = Set.of("ro", "emergency_ro", "shutdown");
 
   private DiskConditions() {}

@@ -41,7 +41,7 @@ final class NodeFaults {
         .toList();
   }
 
-  /** The faults of nodes that are down or cannot run networks, unless becoming managers. */
+  /** The faults of nodes that are down or cannot run networks; skips those being promoted. */
   List<NetworkFault> nodeFaults() {
     return view.nodes().entrySet().stream()
         .filter(node -> !NodeStatus.PROMOTED.equals(node.getValue().value().status().message()))
@@ -105,7 +105,7 @@ final class NodeFaults {
     if (NodeStatus.OMITTED_BY_RESTORE.equals(node.status().message())) {
       return "it belongs to the swarm before the restore; remove it: " + remove;
     }
-    // The log branches at --force-new-cluster and at a restore.
+    // Each --force-new-cluster and each restore from a backup adds a "branch" to the event log.
     boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
     return "start its daemon"
         + (wasForced && node.managerStatus() == null

@@ -26,7 +26,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns an event subscription's commands into events. Its cursor, a log index, never decreases. */
+/**
+ * Turns an event subscription's commands into events. Its cursor, the log index up to which events
+ * were delivered or listed as undelivered, never decreases. It starts at the index {@code after}.
+ * {@code stopped} is why delivery to the webhook has stopped, or null.
+ */
 public record SubscriptionDecider(String id)
     implements Decider<SubscriptionCommand, SubscriptionEvent, Subscription> {
   @Override

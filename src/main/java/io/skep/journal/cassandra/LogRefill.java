@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 /**
  * Restores rows that Cassandra has lost, from any remaining copy. It only adds rows, so it can run
  * alongside managers and be repeated. Payloads that retention has removed ("emptied") stay removed.
+ *
+ * <p>Each event is in the log table and in a per-entity table. Each leader's term begins with a
+ * marker event, which is in the term table instead of the per-entity table.
  */
 final class LogRefill {
   private static final int BATCH_ROWS = 256;
@@ -65,7 +68,7 @@ final class LogRefill {
         + refillEntities(inventory);
   }
 
-  /** Restores missing terms from their first events, unless a later term has replaced them. */
+  /** Restores missing terms from their marker events, unless a later term has replaced them. */
   private void recordTerms(List<RowSource> sources) {
     var known = tables.terms().readHistory(TermHistory.NONE);
     var lost = new TreeMap<Long, LogRow>();
@@ -112,7 +115,7 @@ final class LogRefill {
 
   /** Restores log rows up to a gap that cannot be filled, as later rows would not be contiguous. */
   private long refillLog(LogInventory inventory, List<RowSource> sources) {
-    var available = (BitSet) inventory.present().clone();
+    var available = (BitSet) inventory.present().clone(); // indexes that have a valid row
     var emptied = new BitSet();
     for (var source : sources) {
       source.forEach(

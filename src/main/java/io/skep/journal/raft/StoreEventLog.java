@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /**
  * Implements {@link EventLog} on the RocksDB store, with a cache of the latest events. Up to {@link
  * #lastArchivedIndex}, all but a few retained events have moved to an archive, so the log has gaps.
+ * An entity's "head" has its sequence numbers. An "emptied" event's payload was removed.
  */
 final class StoreEventLog implements EventLog {
 
@@ -89,8 +90,8 @@ final class StoreEventLog implements EventLog {
   }
 
   /**
-   * Converts a row to an event. An event in the archived range is KEPT, or else DETACHED if its
-   * entity has lost events to the archive, or was removed entirely since the row was read.
+   * Converts a row to an event. One in the archived range is marked DETACHED (not replayable) if
+   * earlier events of its entity are archived, or the entity was removed since; otherwise KEPT.
    */
   private StoredEvent toEvent(EventStore.IndexedRow indexed, long lastArchivedIndex) {
     var event = reader.event(indexed);

@@ -3,10 +3,7 @@ package io.skep.model.template;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Splits a Go template into literal text and actions (the parts in double braces), and actions into
- * tokens.
- */
+/** Splits a Go template into text and actions (in double braces), and actions into tokens. */
 final class Lexer {
   private static final String OPEN = "{{";
   private static final String CLOSE = "}}";

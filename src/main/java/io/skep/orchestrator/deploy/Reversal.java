@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reversal {
   private Reversal() {}
 
-  /** Inverts the applied changes. The failed service waits for no others, as they may need it. */
+  /** Inverts the applied changes. The failed service reverts at once, as the others may need it. */
   public static StackChanges of(
       StackChanges changes, Predicate<ServiceStep> wasApplied, @Nullable ServiceId failedService) {
     List<ServiceStep> services = new ArrayList<>();
@@ -41,7 +41,7 @@ public final class Reversal {
           action == Action.KEEP
               ? new ServiceStep(step.id(), step.name(), action, null, null, dependencies, null)
               : new ServiceStep(
-                  // A removed service is re-created under its successor ID.
+                  // A removed service is re-created under a new ID, its "successor".
                   Objects.requireNonNullElse(step.successor(), step.id()),
                   step.name(),
                   action,
@@ -85,6 +85,7 @@ public final class Reversal {
   private static Stream<ServiceStep> dependents(
       StackChanges changes, ServiceStep step, @Nullable ServiceId failedService) {
     Set<String> traversed = new HashSet<>(Set.of(step.name()));
+    // Collects the step's service, and the services through which a dependency on it passes.
     for (boolean hasGrown = true; hasGrown; ) {
       hasGrown =
           traversed.addAll(
@@ -132,8 +133,9 @@ public final class Reversal {
   }
 
   /**
-   * Returns the version that a reverting step gives the service. Changes made since the deployment
-   * are kept, including renewed credentials, but credentials never go to another registry.
+   * Returns the version that a reverting step gives the service, with the current label for keeping
+   * anonymous volumes, so that no data is lost. Changes made since the deployment are kept too,
+   * including renewed credentials, but credentials never go to another registry.
    */
   public static Version target(ServiceStep step, Service current) {
     Version from = requireNonNull(step.from());

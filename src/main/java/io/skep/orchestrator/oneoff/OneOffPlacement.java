@@ -23,9 +23,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the slot and the node of a one-off task ({@code skep run}). Prefers the node with the
- * slot's local volumes (its <em>home</em>), then a node that has run a task of the service, because
- * that node has the image and the bind-mounted directories.
+ * Chooses the slot (replica number) and the node of a one-off task ({@code skep run}). Prefers the
+ * node with the slot's local volumes (its <em>home</em>), then a node that has run a task of the
+ * service, because that node has the image and the bind-mounted directories.
  */
 record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec template) {
   sealed interface Choice {}
@@ -81,7 +81,7 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
     if (obstacle.isEmpty()) {
       return new Placed(slot, host);
     }
-    return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely
+    return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely // may run without its data
         ? new Placed(slot, requestedNode)
         : new Refused(
             "volume %s is on %s, which %s"
@@ -89,15 +89,14 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
   }
 
   private NodeId currentNode(SlotData.Home home) {
-    return new LocalData(view).currentNode(home);
+    return new LocalData(view).currentNode(home); // a host that has rejoined has a new node ID
   }
 
   /**
-   * Returns a node that has run a task of the service, or null to let the scheduler choose.
-   *
-   * <p>Skips tasks that hold devices, which may be all that their node has, unless the service
-   * writes to storage. With cluster volumes, only active tasks count, because other nodes may be
-   * unable to reach the volumes.
+   * Returns a node that has run a task of the service, or null to let the scheduler choose. Skips
+   * tasks that hold devices (GPUs), as their node may have no more, unless the service writes to
+   * volumes or host paths. With cluster volumes, only tasks that should still run count, because
+   * other nodes may be unable to reach the volumes.
    */
   private @Nullable NodeId nodeOfSiblingTask(long slot) {
     List<ClusterMount> mounts = ClusterMount.of(template);

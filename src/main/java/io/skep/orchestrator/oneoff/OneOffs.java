@@ -59,7 +59,7 @@ public final class OneOffs {
       return refuse(service, obstacle.get());
     }
     Map<String, String> labels = new TreeMap<>(Immutable.sortedOrEmpty(service.spec().labels()));
-    labels.put(OneOffNames.LABEL, OneOffSpec.mode(run));
+    labels.put(OneOffNames.LABEL, OneOffSpec.mode(run)); // attached or detached
     labels.put(LastOutputLabel.LABEL, "off"); // do not store its output if it fails
     labels.remove(BackupLabels.RESTORES);
     String slotToRestore = run.restores(); // the slot to restore from a backup, such as db.1
@@ -77,6 +77,7 @@ public final class OneOffs {
                 OneOffSpec.of(service.spec(), run, placed.node()));
       };
     }
+    // A restore runs as a one-off task of the backup job, on the node that the plan names.
     return switch (BackupRestore.of(view, slotToRestore, requestedNode)) {
       case BackupRestore.Refused(String why) -> refuse(service, why);
       case BackupRestore.Plan plan when !plan.job().name().equals(service.name()) ->

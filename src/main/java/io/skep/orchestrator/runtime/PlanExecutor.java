@@ -193,7 +193,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
   private void plan(K key) {
     timers.cancel(key);
     dirty.remove(key);
-    SwarmView view = clock.shiftToWallClock(liveView.current());
+    SwarmView view = clock.shiftToWallClock(liveView.current()); // corrects for clock jumps
     Instant now = clock.instant(view.clockOffset());
     Plan plan;
     try {
@@ -278,7 +278,6 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
             liveView.whenReached(committedIndex.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
-  /** Sends the commands; completes with whether each sent command had an effect. */
   private CompletionStage<List<Boolean>> sendAll(
       List<PlannedCommand> planned, long clockOffset, BooleanSupplier shouldContinue) {
     return Batches.send(
@@ -289,7 +288,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
             send(command, clockOffset).thenApply(result -> logAndCheckEffect(command, result)));
   }
 
-  /** The offset sums up wall clock corrections. Uses the plan's, as its commands may hold times. */
+  /** Uses the plan's clock offset (the sum of wall-clock jumps), as commands may contain times. */
   private CompletionStage<CommandResult> send(PlannedCommand plannedCommand, long clockOffset) {
     Meta meta =
         new Meta(

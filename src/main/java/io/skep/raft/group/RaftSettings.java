@@ -41,10 +41,7 @@ final class RaftSettings {
 
   private static final long MIN_SOLE_STEP_DOWN_MILLIS = 3_000;
 
-  /**
-   * Caps a starting member's first election timeout. A short timeout is safe, because the others
-   * refuse the pre-vote if there is a leader.
-   */
+  /** Caps the first election timeout. Safe: others refuse the pre-vote if there is a leader. */
   private static final long FIRST_ELECTION_MILLIS = 300;
 
   /**
@@ -147,7 +144,7 @@ final class RaftSettings {
     GrpcConfigKeys.setMessageSizeMax(properties, MAX_MESSAGE_SIZE);
   }
 
-  /** Returns the settings that are objects: the TLS configuration and the gRPC interceptors. */
+  /** Returns Ratis's non-text settings: TLS, and the given gRPC interceptors for the Raft port. */
   static Parameters parameters(
       GroupConfig config,
       LeaderConnections leaderConnections,

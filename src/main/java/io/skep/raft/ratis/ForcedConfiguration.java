@@ -35,7 +35,7 @@ public final class ForcedConfiguration {
 
   /**
    * Raises the term and appends the configuration entry to the log in Ratis's {@code currentDir}.
-   * The log may have been purged up to the index {@code checkpoint}, which is -1 for none.
+   * {@code checkpoint} is the last index in the snapshot, or -1; the log may be purged up to it.
    */
   public static void write(
       RaftPeer self, Path currentDir, LogInspection.Extent log, long checkpoint)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower learns the commit index with the next entry or heartbeat. To make this faster,
  * Ratis can write each commit index to the log, but then every member has to write and sync another
- * entry. Instead, the leader sends an extra heartbeat, see {@link Appenders#setQuorumCheck}.
+ * entry. Instead, the leader sends an extra heartbeat, see {@link Appenders#sendCommitIndex}.
  *
  * <p>Ratis creates this class by its name, so the constructor must be public.
  */
@@ -28,7 +28,6 @@ public final class PeerRpc implements RpcType {
   public static final RpcType TYPE = new PeerRpc();
   private static final String APPENDERS_KEY = "skep.senders";
 
-  /** Called by Ratis. */
   public PeerRpc() {}
 
   @Override
@@ -44,7 +43,7 @@ public final class PeerRpc implements RpcType {
   /** The log appenders of a leader; empty for a lone member that has opened no Raft port. */
   public static final class Appenders {
     private final Map<RaftPeerId, LogAppender> byFollower = new ConcurrentHashMap<>();
-    private volatile @Nullable QuorumCheck quorumCheck;
+    private volatile @Nullable QuorumCheck quorumCheck; // confirms leadership for reads
 
     /** Creates an instance and puts it into the parameters, where the transport finds it. */
     public static Appenders of(Parameters parameters) {

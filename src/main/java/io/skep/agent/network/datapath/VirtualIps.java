@@ -37,10 +37,10 @@ public final class VirtualIps {
    */
   static final String GATEWAY_NAT_PORTS = "61440-62463";
 
-  /** The chosen task's number is put in the conntrack mark, from a base that others hardly use. */
+  /** The conntrack mark holds the chosen task's number plus this base, which others rarely use. */
   private static final int FIRST_TASK_MARK = 0x5300_0000;
 
-  /** Each task count has a chain. They come in blocks, so most changes only touch map elements. */
+  /** Each task count has a chain. Chains are created in blocks, so scaling rarely adds any. */
   private static final int CHAINS_PER_BLOCK = 16;
 
   private static final String SETS_AND_MAPS =
@@ -124,14 +124,13 @@ public final class VirtualIps {
   private final Map<Set<String>, Ruleset> serviceRules = new HashMap<>();
   private final Map<TableKey, Ruleset> tables = new HashMap<>();
 
-  /** Containers with an equal key share a table. */
   private record TableKey(Set<String> networks, List<String> dnsRules) {}
 
   VirtualIps(Endpoints endpoints) {
     this.endpoints = endpoints;
   }
 
-  /** Returns the table for a container in these networks, including its DNS redirect rules. */
+  /** Returns the table for a container in these networks; chain "names" redirects its DNS. */
   Ruleset containerTable(Set<String> networks, List<String> dnsRules) {
     return tables.computeIfAbsent(
         new TableKey(networks, dnsRules),
@@ -139,9 +138,9 @@ public final class VirtualIps {
   }
 
   /**
-   * Returns the gateways' table, which serves new containers until they have their own. The client
-   * keeps its address; the bridges' rules ({@link Shortcuts}) recognize replies by port, and return
-   * them to the gateway.
+   * Returns the gateway namespace's table, which serves new containers until they have their own.
+   * The client keeps its address; the bridges' rules ({@link Shortcuts}) recognize replies by port,
+   * and return them to the gateway. The chain "within" accepts traffic inside one network.
    */
   Ruleset gatewayTable(Gateways gateways) {
     List<String> sameBridgeRules =

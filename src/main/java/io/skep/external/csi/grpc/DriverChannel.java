@@ -70,12 +70,11 @@ final class DriverChannel implements AutoCloseable {
             .build();
   }
 
-  /** Calls a method such as {@code Node/NodeGetInfo}. */
   Message call(String method, Message request) {
     return call(method, request, Status.Code.OK);
   }
 
-  /** Calls a method, and treats the status {@code ignoredCode} as an empty response. */
+  /** Calls a method such as "Node/NodeGetInfo"; {@code ignoredCode} gives an empty response. */
   Message call(String method, Message request, Status.Code ignoredCode) {
     MethodDescriptor<ByteString, ByteString> descriptor =
         MethodDescriptor.newBuilder(BYTES_MARSHALLER, BYTES_MARSHALLER)

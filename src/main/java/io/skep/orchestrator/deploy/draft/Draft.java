@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deployment that has been planned but not started.
+ * A deployment that has been planned but not started. A service step's {@code fallback} is the
+ * version that a rollback restores if the service's current one belongs to a paused update.
  *
  * @param view the swarm's state plus the networks, secrets, configs and volumes the draft creates
  * @param comparedObjects the existing secrets and configs whose content was compared with the

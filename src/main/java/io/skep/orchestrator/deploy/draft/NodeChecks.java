@@ -17,9 +17,10 @@ import java.util.stream.Stream;
  * Checks a draft (a planned deployment) against the volumes, paths, ports and containers on the
  * nodes. Queries only what the changes mount and publish, which their author is allowed to use.
  *
- * @param origin where the client read the stack's files
- * @param replacesProject whether the stack replaces a Compose project, whose containers are then
- *     stopped
+ * <p>{@code origin} is where the client read the stack's files. With {@code replacesProject} (a
+ * "takeover"), the stack replaces a Compose project, whose containers are then stopped. "Foreign"
+ * containers and networks are outside the swarm. A service "adopts" the anonymous volumes of
+ * earlier containers. An "orphan" is a service that is in the stack but not in its files.
  */
 public record NodeChecks(
     Draft draft, ProjectOrigin origin, boolean replacesProject, Set<Hidden> hiddenFromAuthor) {
@@ -34,7 +35,7 @@ public record NodeChecks(
   /** Returns the query for the nodes, which is empty if the draft is already refused. */
   public InventoryQuery query() {
     if (draft.spec().undoes() != null) {
-      return TakeOverUndoCheck.query(draft); // it reverts an earlier deployment
+      return TakeOverUndoCheck.query(draft); // the draft undoes an earlier deployment
     }
     List<ServiceStep> steps = draft.problems().isEmpty() ? createAndUpdateSteps() : List.of();
     List<Storage> storage =
@@ -75,7 +76,7 @@ public record NodeChecks(
         replacesProject && needsProject);
   }
 
-  /** Returns the draft with the findings, the data placement labels, and the containers to stop. */
+  /** Adds the findings, the labels that pin services to their data, and the containers to stop. */
   public Draft completeDraft(Inventories answers) {
     Draft checked = runChecks(answers);
     DraftFindings findings = new DraftFindings();
