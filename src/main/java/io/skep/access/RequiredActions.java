@@ -43,6 +43,7 @@ public final class RequiredActions {
     if (task.containerSpec() != null) {
       actions.addAll(useActions(task.containerSpec(), references));
     }
+    // A pinned image is in no registry; an adopted volume came from an existing container.
     PinnedImage.of(spec.image())
         .ifPresent(image -> actions.addAll(ImageNames.actionsToUse(image.repository(), old)));
     mountedImages(task)
@@ -51,6 +52,7 @@ public final class RequiredActions {
     AnonymousVolumes.adopted(spec.labels()).stream()
         .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
         .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));
+    // A service that retains anonymous volumes inherits those of a removed one of the same name.
     if (AnonymousVolumes.areKept(spec.labels())
         && (old == null
             || !AnonymousVolumes.areKept(old.labels())
@@ -68,10 +70,8 @@ public final class RequiredActions {
   }
 
   /**
-   * Returns the actions needed to keep stored registry credentials. That is privileged if the new
-   * image is from another registry, which would receive the credentials.
-   *
-   * @param owners the specs for whose registries the credentials were given
+   * Returns the actions needed to keep the stored registry credentials, which were given for the
+   * {@code owners}' images. That is privileged if another registry would receive them.
    */
   public static List<Action> toKeepCredentials(List<ServiceSpec> owners, ServiceSpec spec) {
     String registry = ImageName.registry(spec.image());
@@ -121,7 +121,6 @@ public final class RequiredActions {
         .toList();
   }
 
-  /** Returns the actions needed to create or remove a swarm network. */
   public static List<Action> toChange(NetworkSpec network) {
     return privilegedIf(HostAccess.isGrantedBy(network), Kind.NETWORK, network.labels());
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * clock is read once per service, to see how much of its cooldown passed under earlier leaders.
  */
 public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
-  private final Limits limits;
+  private final Limits limits; // the swarm's size limits
   private final Duration interval;
   private final Map<ServiceId, ServiceState> states =
       new TreeMap<>(Comparator.comparing(ServiceId::value));
@@ -45,7 +45,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     long measurementCount;
     @Nullable LoadRequest request;
     Duration requestedAt = Duration.ZERO;
-    @Nullable ScalingPlan executing;
+    @Nullable ScalingPlan executing; // the scaling whose command is in flight
 
     /** Whether the service was scaled since the last tick, even if a user has undone that. */
     boolean scaled;
@@ -61,7 +61,6 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     }
   }
 
-  /** {@code interval} is the time between two measurements of a service. */
   public Autoscaler(Limits limits, Duration interval) {
     this.limits = limits;
     this.interval = interval;
@@ -115,7 +114,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     return state;
   }
 
-  /** Restarts the cooldown if the service has changed or is still being updated. */
+  /** Restarts the cooldown if the service changed or is being updated; ignores canary tasks. */
   private List<LoopStep<LoadRequest>> applyChanges(ServiceState state, Service service) {
     if (!state.scaled
         && service.withoutCanaries().hasNoOpenUpdate()
@@ -134,6 +133,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
     return cancel(state);
   }
 
+  /** Takes the next step: reports a problem, enforces the bounds, or measures the load. */
   private List<LoopStep<LoadRequest>> check(
       SwarmView view, ServiceId id, ServiceState state, Service service) {
     Autoscaling scaling = state.scaling;

@@ -86,7 +86,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Skep daemon. Starts its components in order and stops them in reverse order. */
+/**
+ * The Skep daemon. Starts its components in order and stops them in reverse order. {@link
+ * SwarmHost} manages its swarm membership, "duties" are the leader's control loops, and {@link
+ * MountedSockets} serves the API to containers that mount the Docker socket. The "defaults version"
+ * identifies the release whose default behaviour the swarm uses.
+ */
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
@@ -97,7 +102,7 @@ public final class Daemon implements AutoCloseable {
   private Router routes = Router.builder().build();
 
   static {
-    // Static, so that it also covers a JVM that runs a daemon only to create a start-up cache.
+    // Adds carrier threads if all are pinned. Static, to also cover a JVM that builds a CDS cache.
     CarrierWatchdog.start(Duration.ofSeconds(5));
   }
 
@@ -229,6 +234,7 @@ public final class Daemon implements AutoCloseable {
     cleanup = ImageCleanupClient.start(options, host, clients.requestLog(), clock);
     cleanup.ifPresent(started::push);
     sockets.serveWith(listen(system, engineProxy, clients));
+    // Maintains the file that tells the CLI to ignore Docker contexts.
     NoContextsMarker.start(system, options.hosts(), host::defaultsVersion);
     started.push(
         WarmupRunner.start( // JIT warm-up
@@ -268,7 +274,7 @@ public final class Daemon implements AutoCloseable {
         new SecretPlugins(
             options.taskEngine()::plugins,
             options.settings().all().getDuration("skep.secret-drivers.timeout")),
-        new Leases(System::nanoTime),
+        new Leases(System::nanoTime), // of the clients of "skep run"
         options.volumeDrivers(),
         lookup);
   }
@@ -302,8 +308,10 @@ public final class Daemon implements AutoCloseable {
     Router.Builder networks = Router.builder();
     NetworkRoutes.add(networks, engineProxy, host);
     routes.include(networks.build(), new ProjectNetworks(host)::wrap);
+    // The guard protects the local volumes of services from plain Docker requests.
     VolumeGuard volumes = new VolumeGuard(engineProxy, host::expectedVolumes, host);
     new VolumeRoutes(engineProxy, host, idempotencyKeyTtl).addTo(routes, volumes::guardRemove);
+    // Replaces the engine's network IDs with the swarm's in container descriptions.
     ContainerNetworkIds ids = new ContainerNetworkIds(engineProxy, host);
     routes.get("/containers/{id}/json", sockets.wrapInspect(ids.inspectHandler()));
     AttachableContainers attachable = new AttachableContainers(engineProxy, host);
@@ -401,7 +409,7 @@ public final class Daemon implements AutoCloseable {
           ApiServer.start(system, options.hosts(), routes, engineProxy, clients.filter());
       started.push(server);
       clients.open(server);
-      ActivatedSocket.serveWith(server);
+      ActivatedSocket.serveWith(server); // systemd socket activation
       return server;
     } catch (IOException e) {
       throw new StartupException("cannot listen on " + options.hosts() + ": " + e, e);

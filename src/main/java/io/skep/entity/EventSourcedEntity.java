@@ -52,13 +52,11 @@ public final class EventSourcedEntity<C, E, S>
     this.ready = stateSource == null;
   }
 
-  /** Returns the behavior of an entity that recovers by replaying its events. */
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider) {
     return new EventSourcedEntity<>(id, decider, null);
   }
 
-  /** Returns the behavior of an entity that starts from {@code state} instead of replaying. */
   public static <C, E, S> Behavior<EntityMessage<C>> create(
       PersistenceId id, Decider<C, E, S> decider, KnownState<S> state) {
     return Behaviors.setup(

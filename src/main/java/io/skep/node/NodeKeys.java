@@ -152,7 +152,7 @@ public final class NodeKeys {
     return open;
   }
 
-  /** Refuses to re-create a lost file, because new keys cannot decrypt secrets and configs. */
+  /** Once the node has run, refuses to re-create a lost file: new keys could decrypt nothing. */
   private PayloadKeys openPayloads() throws IOException {
     SecretCipher vault = vaultCipher();
     if (Files.notExists(payloadFile()) && DataDirectory.hasAgentRun(swarmDir())) {
@@ -224,11 +224,9 @@ public final class NodeKeys {
   }
 
   /**
-   * The keys shared by all managers. The vault key and the journal key have 32 bytes each.
-   *
-   * @param payloads the keys of all existing secrets and configs, see {@link
-   *     io.skep.ca.PayloadKeys#export}
-   * @param at the location of the swarm's journal, which a new manager must also use
+   * The keys shared by all managers. The vault key and the journal key have 32 bytes each. {@code
+   * payloads} has the exported keys of all existing secrets and configs, and {@code at} is the
+   * location of the swarm's journal, which a new manager must also use.
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   public record Shared(byte[] vault, byte[] journal, String payloads, String at) {

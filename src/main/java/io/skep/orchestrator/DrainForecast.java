@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The predicted effect of draining a node on each service with a task there. Services are simulated
- * by name, global ones last, each on the state that those before it have left.
+ * in name order, global ones last, each on the swarm state (view) that the previous one has left.
  */
 public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
   /**
@@ -125,7 +125,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
     List<Task> desiredTasks =
         outcome.finalView().tasksOf(id).stream()
             .map(task -> outcome.finalView().task(task).orElseThrow().value())
-            .filter(task -> task.isWanted() && task.slot() > 0)
+            .filter(task -> task.isWanted() && task.slot() > 0) // replicas that should run
             .toList();
     return !desiredTasks.isEmpty()
         && desiredTasks.stream().allMatch(task -> task.state() == TaskState.PENDING)
@@ -134,7 +134,7 @@ public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
                 action -> action.delay().isPositive() && drain.isOverdue(now.plus(action.delay())));
   }
 
-  /** Whether the service must wait for the node that has its local volumes, however long. */
+  /** Whether the service's data policy is to never leave the node that has its local volumes. */
   public boolean waitsForDataNode(ServiceId id) {
     return Objects.requireNonNull(services.get(id))
         .finalView()

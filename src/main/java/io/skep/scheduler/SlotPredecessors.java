@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * Relates pending tasks to the earlier tasks of their slots (replicas), for one scheduling round. A
- * claim is the resources that a task occupies on a node; a home is the node with a local volume.
+ * claim is the resources that a task occupies on a node; a home is the node with a local volume. A
+ * blocked node has a problem, such as a full disk, that keeps it from getting new tasks.
  */
 final class SlotPredecessors {
   private final SwarmView view;
@@ -49,6 +50,8 @@ final class SlotPredecessors {
       return false;
     }
     TaskId replaced = task.replaces();
+    // A restart waits while the ended task still holds its claim, an update until the old task is
+    // told to stop, and a new slot of a service with local volumes until all slots have a task.
     if (replaced != null) {
       return view.task(replaced).filter(old -> Claim.isHeldAfterEnd(old.value())).isPresent();
     }
@@ -59,7 +62,7 @@ final class SlotPredecessors {
               .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
               .filter(other -> !sickNodes.holdsDataOnBlockedNode(other.value(), service.spec()))
-              // not yet told to stop
+              // active: not yet told to stop
               .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
     }
     return !view.shared().homes().of(service.name()).isEmpty()

@@ -33,7 +33,7 @@ final class VolumeUses {
   private final Map<NodeId, Set<VolumeId>> byNode = new HashMap<>();
 
   record Use(TaskId id, Task task, NodeId node, boolean writes) {
-    /** Whether this use belongs to the slot of the given pending task. */
+    /** Whether this use belongs to the slot (service replica) of the given pending task. */
     boolean isInSlotOf(Task other) {
       return task.serviceId().equals(other.serviceId())
           && task.slot() == other.slot()

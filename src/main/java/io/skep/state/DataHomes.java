@@ -38,11 +38,12 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Tracks which node holds each local volume of each service slot; part of the swarm's state ({@link
- * SwarmView}). That node is the volume's <i>home</i>, and a mount's <i>source</i> is the volume
- * name as written in the spec. A home's {@code writer} is the log index at which the last task that
- * used it was created. A slot's {@code move} is its last assignment away from its data; that move's
- * {@code undo} lists the homes that a rollback restores.
+ * Tracks which node holds each local volume of each service slot (replica); part of the swarm's
+ * state ({@link SwarmView}). That node is the volume's <i>home</i>, and a mount's <i>source</i> is
+ * the volume name as written in the spec; {@code PLACEHOLDER} stands for all anonymous volumes. A
+ * home's {@code writer} is the log index at which the last task that used it was created. A slot's
+ * {@code move} is its last assignment away from its data; that move's {@code undo} lists the homes
+ * that a rollback restores. A one-off task ({@code skep run}) counts for its real service.
  *
  * <p>Entries are keyed by service name and outlive the service, as its volumes do, so that a stack
  * that is deployed again finds its data.
@@ -176,6 +177,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   private Optional<DataHomes> afterAssignment(Task task, TaskEvent.TaskAssigned event, long index) {
     SlotData data = of(task);
     if (event.leftBehind() != null) {
+      // Only a move that an update forced, by excluding the node, can be undone by a rollback.
       boolean byUpdate =
           task.isMadeByUpdate()
               && event.leftBehind().stream()
@@ -196,7 +198,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   /**
    * Updates the homes after a task status report. A volume's first home is the node where a
    * container first starts with it. The home changes only once a task is running elsewhere, so a
-   * slot that cannot start without its data still returns to them.
+   * slot that cannot start without its data still returns to that data.
    */
   private Optional<DataHomes> afterStatusReport(
       SwarmView view, Versioned<Task> entry, TaskStatus status) {
@@ -225,6 +227,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     List<String> remote = container == null ? null : container.remoteVolumes();
     Map<String, SlotData.Home> homes = new TreeMap<>();
     of(task).homes().forEach(home -> homes.put(home.source(), home));
+    // Discarded anonymous volumes, and volumes that the engine stores remotely, have no home.
     for (String source : sources) {
       SlotData.Home old = homes.get(source);
       if (source.equals(AnonymousVolumes.PLACEHOLDER)
@@ -322,11 +325,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   /**
-   * Returns a copy in which a slot has switched back to a volume on the given host.
-   *
-   * @param index the event that switched the slot
-   * @param followsMove whether a volume move that is missing from the log, as after a restore, took
-   *     the data to that host
+   * Returns a copy in which a slot has switched back to a volume on the given host, by the event at
+   * {@code index}. {@code followsMove} means that a volume move which is missing from the log, as
+   * after a restore, took the data to that host.
    */
   DataHomes withSlotReturned(
       SlotUse user, String volume, DataHost host, long index, boolean followsMove) {

@@ -38,7 +38,7 @@ final class EmptiedFold {
    * when it was restored from an older copy of the log. Such an event is treated as emptied too.
    */
   static boolean isOrphaned(SwarmView view, LoggedEvent logged) {
-    if (!view.horizon().isAhead()) { // The view has passed the horizon.
+    if (!view.horizon().isAhead()) { // The view is already past the horizon.
       return false;
     }
     SharedObjects shared = view.shared();

@@ -97,8 +97,8 @@ record MovedHomes(Host from, Part part) {
         to.id(),
         to.hostname(),
         to.address(),
-        Math.max(1, home.writer()), // Log index of the last task that used it; 0 if none.
-        home.restored(),
+        Math.max(1, home.writer()), // Index of its last task; 0 would mean unused.
+        home.restored(), // Whether a running rollback made it the home again.
         // Former homes, which have an older copy.
         home.earlier().stream().filter(node -> !node.equals(to.id())).toList(),
         Stream.concat(home.movedFrom().stream(), Stream.of(from.id().value(), from.hostname()))

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Queries on the anonymous volumes that service slots keep from one task to the next. A record's
- * "owner" is the labels of the service that last used the volume. A slot's "home" is the node that
- * should have its data.
+ * Queries on the anonymous volumes that service slots (replicas) keep from one task to the next.
+ * Each local volume has a record: its "users" are the slots that mounted it, "current" if it still
+ * has their latest data, and its "owner" is the labels of the last service to use it. A "source" is
+ * a volume's name in the spec, {@code PLACEHOLDER} if anonymous. A "home" is the data's node.
  */
 public record RetainedVolumes(LocalData data) {
   public List<String> namesForSlot(String service, long slot) {
@@ -99,7 +100,7 @@ public record RetainedVolumes(LocalData data) {
             (slot, data) -> {
               if (records.isEmpty()
                   && data.homesOf(List.of(AnonymousVolumes.PLACEHOLDER)).stream()
-                      .anyMatch(home -> !home.isNamed())) { // not merely named in a label
+                      .anyMatch(home -> !home.isNamed())) { // not a home that only a label declares
                 all.put(service + "." + slot + ".*", Map.of());
               }
             });

@@ -44,7 +44,8 @@ import org.pcollections.PSet;
 
 /**
  * Computes the next view (the state of the swarm) from a view and an event. Uses the entities' own
- * deciders (their state machines), so that the view and the entities always agree.
+ * deciders (their state machines), so that the view and the entities always agree. The view's
+ * {@code shared()} part holds secrets, networks, volumes, addresses and deployments.
  *
  * <p>The horizon is the point in the log from which the history is complete. Earlier events may be
  * emptied (their content is erased), or archived: of those, the log retains only some, with (KEPT)
@@ -72,6 +73,8 @@ final class ViewFold {
   }
 
   private static SwarmView applyEvent(SwarmView before, LoggedEvent logged) {
+    // Follow any jump of the wall clock. An event is orphaned if earlier ones of its object were
+    // emptied. DataHomes and VolumeRecordFold track which nodes hold the local volumes.
     SwarmView view = ClockShift.forEvent(before, logged);
     SwarmView next =
         logged.recorded().event() instanceof EmptiedEvent || EmptiedFold.isOrphaned(view, logged)
@@ -136,8 +139,8 @@ final class ViewFold {
           case ClusterEvent.UnlockKeyChanged e -> true;
           case ClusterEvent.RootRotationStarted e -> true;
           case ClusterEvent.RootRotationFinished e -> false;
-          case ClusterEvent.RootKept e -> true;
-          case ClusterEvent.JoinPassIssued e -> false;
+          case ClusterEvent.RootKept e -> true; // keeps the root CA
+          case ClusterEvent.JoinPassIssued e -> false; // an expiring join token
           case ClusterEvent.JoinPassUsed e -> false;
           case ClusterEvent.JoinPassRevoked e -> false;
           case ClusterEvent.UpgradeFinished e -> false;
@@ -166,8 +169,8 @@ final class ViewFold {
   }
 
   /**
-   * Records in the swarm which release's defaults the leader applies. A leader older than 0.5.0
-   * applies its own defaults, whatever the swarm's format is.
+   * Records in the swarm which release's default behaviour the leader applies, as that release's
+   * storage format number. A leader before Skep 0.5.0 applies its own, whatever the swarm's format.
    */
   private static SwarmView recordLeaderDefaults(SwarmView view, LoggedEvent logged) {
     Versioned<Cluster> cluster = view.cluster();
@@ -211,7 +214,7 @@ final class ViewFold {
     Versioned<Service> before = view.services().get(id);
     Service old = valueOf(before);
     Service after =
-        OlderSchedules.markIfAmbiguous(
+        OlderSchedules.markIfAmbiguous( // marks cron schedules of old leaders
             view, old, new ServiceDecider(id.value()).apply(old, event, meta));
     if (after.removed()) {
       return view.withServices(
@@ -268,6 +271,7 @@ final class ViewFold {
     if (heldAddresses(old).equals(heldAddresses(now))) {
       return after;
     }
+    // Under Compose semantics, the next task of the slot (replica) may still hold the address.
     List<AllocatedAddress> released =
         old == null || !ComposeService.hasComposeBehaviour(old.spec())
             ? heldAddresses(old)

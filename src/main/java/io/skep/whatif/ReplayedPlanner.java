@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Runs one planner in a what-if replay, as the leader does: plans again when an event or a deadline
- * requires it, and creates tasks before it stops others. A key identifies an object to plan for.
+ * Runs one planner (a control loop of the leader) in a what-if replay, which simulates past events
+ * on a virtual clock. As on the leader, it plans again when an event or a deadline requires it, and
+ * creates tasks before it stops others. A key identifies an object to plan for.
  */
 final class ReplayedPlanner<K extends Comparable<K>> {
   /** The delay after a plan that had no effect; the same as on the leader. */

@@ -38,7 +38,7 @@ public final class Trees {
 
           @Override
           public void enter(Directory directory, String name, FileStatus status) {
-            bytes += status.allocated();
+            bytes += status.allocated(); // bytes on disk
             files++;
           }
         };
@@ -74,7 +74,6 @@ public final class Trees {
     }
   }
 
-  /** Deletes a directory recursively, if it exists. */
   public static void delete(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try (Syscalls kernel = new Syscalls();

@@ -90,7 +90,6 @@ final class EngineApi implements Closeable {
     }
   }
 
-  /** Gets an object; empty if the engine responds with 404. */
   Optional<JsonNode> find(String path) {
     try {
       return Optional.of(get(path, QueryString.NONE));

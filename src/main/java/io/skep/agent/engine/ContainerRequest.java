@@ -110,7 +110,7 @@ public record ContainerRequest(
         !ingressPorts(task).isEmpty(),
         files,
         PublishLabels.of(task.serviceLabels()),
-        task.dependencies().devices()
+        task.dependencies().devices() // whether the leader authorized devices
             ? DeviceLabel.parse(DeviceLabel.labelValue(task.spec()))
             : DeviceLabel.NONE);
   }

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Everything that this node has set up for the swarm's networks: the kernel's settings, the sockets
  * of published ports, the name server, and the files for the {@link StandIn}, the process that
  * takes over while the Skep daemon is down. The overlays' gateway addresses are in a namespace of
- * their own, identified by a process ID (0 for none). Not thread-safe.
+ * their own, identified by a process ID (0 for none). The "layout" lists the overlays that exist on
+ * this node's engine, and {@code keys} are its WireGuard keys. Not thread-safe.
  */
 final class HostNetworks implements Closeable {
   private final String selfId;
@@ -66,10 +67,9 @@ final class HostNetworks implements Closeable {
   }
 
   /**
-   * Reconciles everything once, and returns the changes by others that it has repaired.
-   *
-   * @param failures the failures that this node has detected since the leader's last update
-   * @param readKernel whether to read the kernel's settings, rather than trust the last write
+   * Reconciles everything once, and returns the changes by others that it has repaired. This node
+   * has detected {@code failures} since the leader's last update. Without {@code readKernel}, the
+   * kernel is assumed to still have the settings that were last written.
    */
   List<String> reconcile(
       NetworkState leaderState,
@@ -97,7 +97,7 @@ final class HostNetworks implements Closeable {
                 containers,
                 dns.prepare(endpoints, layout, containers),
                 ports::owns);
-    standIn.setProbeAddress(localAddress, effective.port());
+    standIn.setProbeAddress(localAddress, effective.port()); // for other nodes' probes
     standIn.saveState(
         () -> StandInState.of(selfId, leaderState, containers, ports.occupiedByOthers()));
     if (desired.equals(DesiredNetworks.NONE) && desired.equals(lastDesired)) {
@@ -110,6 +110,7 @@ final class HostNetworks implements Closeable {
     lastDesired = desired;
     bridgeIndexes = layout.bridgeIndexes();
     setMonitoring(!desired.equals(DesiredNetworks.NONE));
+    // Flush the conntrack entries whose target has gone.
     ConnectionTargets reachable = connections.next(endpoints, containers);
     Map<Long, Set<String>> namespaces = new HashMap<>();
     containers.forEach(each -> namespaces.put(each.pid(), Overlays.networkIds(each)));
@@ -165,7 +166,7 @@ final class HostNetworks implements Closeable {
     if (last.networks().isEmpty()) {
       return;
     }
-    Links host = Links.read(0);
+    Links host = Links.read(0); // 0: this namespace
     if (last.networks().stream()
         .noneMatch(each -> host.named(OverlayNames.bridgeDevice(each.vxlan())).isPresent())) {
       // removes the bridges' forwarding rules

@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the agent connected to the leader's dispatcher: directly if this node leads, otherwise over
- * the leader's control port. Asks any known manager for the leader, and reconnects when the leader
- * changes. Without a leader it retries with randomized backoff, so that agents do not all reconnect
- * together.
+ * Keeps the agent connected to the leader's dispatcher, which assigns tasks: directly if this node
+ * leads, otherwise over the leader's control port. Asks any known manager for the leader, and
+ * reconnects when the leader changes. Without a leader it retries with randomized backoff, so that
+ * agents do not all reconnect together.
  *
  * <p>In a large swarm, the manager sets a slower pace (a factor on heartbeat intervals and
  * timeouts), and requests idle standby sessions with the other managers, for a quick failover.
@@ -60,7 +60,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** Sends the leader this node's report on its gossip peers; dropped without a session. */
   public record Report(Frame.Neighbours neighbours) implements Message {}
 
-  /** How long to wait for better news if the named leader was unreachable or has an old term. */
+  /** How long to wait before trusting a "doubtful" leader: one unreachable or with an old term. */
   private static final Duration DOUBTFUL_LEADER_DELAY = Duration.ofSeconds(1);
 
   /** How long to stay connected to a manager that neither leads nor knows the leader. */
@@ -77,14 +77,14 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final StandbySessions standby = new StandbySessions();
   private Frame.Pace pace = Frame.Pace.NORMAL;
   private boolean wantsStandby;
-  private boolean wasRegistered;
+  private boolean wasRegistered; // whether the leader has sent assignments
   private boolean isLeader;
 
   /** Whether the connected manager named itself as the leader in its latest message. */
   private boolean leaderConfirmed;
 
-  private long attempt;
-  private @Nullable String manager;
+  private long attempt; // numbers the connection attempts
+  private @Nullable String manager; // the address that is connected, or being tried
   private @Nullable ActorRef<DispatcherMessage> session;
 
   private AgentLink(
@@ -228,6 +228,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       return this;
     }
     leaderConfirmed = manager != null && manager.equals(message.managers().leader());
+    // The referrer is a manager that names another one as the leader.
     known.setReferrer(leaderConfirmed || message.managers().leader() == null ? null : manager);
     if (!leaderConfirmed && !timers.isTimerActive(Timer.NO_LEADER)) {
       timers.startSingleTimer(Timer.NO_LEADER, pace.scale(NO_LEADER_TIMEOUT));

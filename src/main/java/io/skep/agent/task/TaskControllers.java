@@ -71,7 +71,6 @@ public final class TaskControllers {
     }
   }
 
-  /** Removes the networks that no task of this node uses any more. */
   public void pruneNetworks() {
     networks.inUseIfChanged().ifPresent(ids -> monitor.tell(new EngineMonitor.PruneNetworks(ids)));
   }
@@ -102,7 +101,6 @@ public final class TaskControllers {
     return steps.images().answer(request);
   }
 
-  /** Tells the task's controller that the managers have stored this report. */
   public void onReportStored(TaskReport report) {
     tell(report.id(), new TaskMessage.ReportStored(report));
   }
@@ -168,7 +166,7 @@ public final class TaskControllers {
     controllers.remove(task);
     namespaceSharers.remove(task);
     networks.remove(task);
-    steps.earlierContainers().forget(task); // those that the task had to wait for
+    steps.earlierContainers().forget(task); // the containers that it waited for
     pruneNetworks();
   }
 
@@ -189,6 +187,7 @@ public final class TaskControllers {
   public void onReloaded(AgentEvent.TaskReloaded message) {
     message
         .stored()
+        // counts as freshly assigned
         .ifPresentOrElse(stored -> spawn(stored, Origin.MANAGERS), () -> forget(message.task()));
   }
 }

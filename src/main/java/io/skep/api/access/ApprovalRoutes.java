@@ -29,12 +29,11 @@ import java.util.function.Function;
 
 /**
  * The routes that list, approve, reject and withdraw API requests which need a second person's
- * approval. {@code Approval.asked()} is the event that requested the approval.
+ * approval. {@code asked()} is the event that requested it; a "subject" is a client's name.
  */
 record ApprovalRoutes(ManagerGate gate) {
   private static final String PATH = "/skep/v1/access/approvals";
 
-  /** Adds the routes that the leader answers. */
   void addWriteRoutes(Router.Builder routes) {
     routes.post(
         PATH + "/{id}",
@@ -51,7 +50,6 @@ record ApprovalRoutes(ManagerGate gate) {
             it -> new ApprovalWithdrawn(it.variable("id"), subject(it), it.receivedAt())));
   }
 
-  /** Adds the route that each manager answers itself. */
   void addReadRoutes(Router.Builder routes, Identities identities) {
     routes.get(
         PATH,
@@ -109,7 +107,7 @@ record ApprovalRoutes(ManagerGate gate) {
             .toList()) {
       boolean isOwn = each.asked().subject().equals(subject(request));
       if (isOwn || each.asked().actions().stream().allMatch(rights::allows)) {
-        boolean isPerson = !request.principal().isTask();
+        boolean isPerson = !request.principal().isTask(); // not a task's container
         list.add(
             json(each)
                 .put("mayApprove", isPerson && !isOwn && each.state() == State.PENDING)

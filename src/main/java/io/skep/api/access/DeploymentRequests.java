@@ -37,9 +37,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Determines the permissions that deployment requests need; see {@link RequestReaders}. Computes
- * the deployment's draft (its plan) and attaches it to the request, so that the handler carries out
- * what was authorized.
+ * Determines the permissions that deployment requests need, and what a second user may have to
+ * approve; see {@link RequestReaders}. Computes the deployment's draft (its plan) and attaches it
+ * to the request, so that the handler carries out what was authorized. A "rule" is a route's entry
+ * in the access table, and {@code Hidden} names the parts of a plan that may be withheld.
  */
 final class DeploymentRequests {
   private DeploymentRequests() {}
@@ -59,8 +60,8 @@ final class DeploymentRequests {
                 .withImageSurvey(context.swarm(), context.request().toApiRequest()));
     RequestActions actions = actionsFor(context, drafter);
     Draft draft = drafter.draft(context.swarm(), context.view(), meta(context));
-    // A takeover is described by its Compose project, not by its containers, because nodes are
-    // queried for containers only after the client is authorized.
+    // A takeover replaces the containers of a Compose project. It is described by the project,
+    // because nodes are queried for containers only after the client is authorized.
     return Drafts.projectToTakeOver(body)
         .map(
             project ->

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the permissions needed to create, update or roll back a service. */
+/** Determines the permissions ("actions") and approval that a change of a service needs. */
 final class ServiceRequests {
   private static final String ENV = "/TaskTemplate/ContainerSpec/Env";
 
@@ -85,6 +85,7 @@ final class ServiceRequests {
       RequestContext context, ServiceWrite write, RequestActions routeActions) throws IOException {
     Service old = write.old();
     List<String> changes =
+        // For the approver. The effective spec includes what automation, such as autoscaling, sets.
         ChangeDescriptions.between(
             context.view(), old == null ? null : old.spec(), write.effectiveSpec(context.view()));
     String noChangeText =
@@ -98,7 +99,7 @@ final class ServiceRequests {
         .withApprovalKey(approvalKey(write.requestedSpec(), old));
   }
 
-  /** Unknown JSON fields need the privileged right, once the swarm has adopted that default. */
+  /** Unknown JSON fields need the privileged right, once the swarm has enabled this newer rule. */
   private static List<Action> forUnknownFields(
       RequestContext context, ApiRequest request, ServiceWrite write) {
     return context.view().hasAdopted(Default.UNKNOWN_FIELDS)

@@ -45,10 +45,7 @@ final class ClientInput implements Duplex {
     }
   }
 
-  /**
-   * Runs work during which the connection's thread does not read. The work receives a thread-safe
-   * check for whether the client has disconnected.
-   */
+  /** Runs work that does not read, and gives it a thread-safe check for a client disconnect. */
   ApiResponse withDisconnectCheck(Function<BooleanSupplier, ApiResponse> work) {
     DisconnectCheck check = new DisconnectCheck();
     try {

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects containers to swarm networks, and disconnects them. On the engine, each swarm network
- * has a backing network with its own name and id. Errors are reported in Docker's order: first
- * those of the container, then those of the network.
+ * Connects containers to swarm networks, and disconnects them. On the Docker Engine, each swarm
+ * network has a backing network with its own name and id. "Attaching" gets an address from the
+ * managers. Errors are reported in Docker's order: the container's first, then the network's.
  */
 final class NetworkAttachments {
   /** How long a request waits for the managers to release an address. */
@@ -57,11 +57,9 @@ final class NetworkAttachments {
   }
 
   /**
-   * The container of a request.
-   *
-   * @param key identifies it to the managers; its id unless it was created in a swarm network
-   * @param endpoints by the names of their networks on the engine
-   * @param endpointsFixed whether it runs or belongs to a task, so that its endpoints cannot change
+   * The container of a request. {@code key} identifies it to the managers, and is its id unless it
+   * was created in a swarm network. Its endpoints are keyed by the engine's network names, and
+   * cannot change ({@code endpointsFixed}) if it runs or belongs to a task.
    */
   private record Target(
       String id, String name, String key, JsonNode endpoints, boolean endpointsFixed) {}
@@ -245,7 +243,7 @@ final class NetworkAttachments {
                     .filter(it -> target != null && target.endpoints().has(it.name())));
   }
 
-  /** After a successful change, connects or disconnects the gateway network as needed. */
+  /** After a successful change, connects or disconnects {@code docker_gwbridge} as needed. */
   private CompletionStage<ApiResponse> syncGateway(ApiRequest request, ApiResponse response) {
     Optional<ContainerAttachments> attachments = lifecycle.attachments();
     return response.status() == 200 && attachments.isPresent()

@@ -77,7 +77,6 @@ public final class OpenApi {
 
   private OpenApi() {}
 
-  /** Returns the document as JSON. Builds it on first use and caches it. */
   public static synchronized ByteString document() {
     if (cached == null) {
       cached = Json.line(build());

@@ -41,7 +41,7 @@ public final class ServiceWarnings {
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)
         .flatMap(view::service)
-        .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value())));
+        .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value()))); // on canary updates
     if (StoppedLabel.isStopped(spec)) {
       warnings.add(
           "service %s is stopped, and gets no tasks until you run 'skep start %s'"
@@ -51,13 +51,12 @@ public final class ServiceWarnings {
     return warnings.isEmpty() ? null : warnings;
   }
 
-  /** Returns the warnings for a spec, looking up its secrets and configs in {@code view}. */
   public static List<String> forSpec(SwarmView view, ActiveSwarm swarm, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(WindowsOnlySettings.warnings(spec));
     warnings.addAll(DockerSocketLabels.warnings(spec));
     warnings.addAll(SkepLabels.warnings(spec));
     warnings.addAll(VolumeAdvice.warnings(view, spec));
-    warnings.addAll(VolumeSharers.warnings(view, spec));
+    warnings.addAll(VolumeSharers.warnings(view, spec)); // services that share a volume
     DataRisks.emptyVolumeWarning(view, spec).ifPresent(warnings::add);
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)

@@ -26,10 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The routes with which this daemon creates, joins, leaves or unlocks a swarm. They are never
- * forwarded to another manager.
- */
+/** The routes to create, join, leave or unlock a swarm; never forwarded to another manager. */
 public record MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
   private static final String LAST_MANAGER_MESSAGE =
       "You are attempting to leave the swarm on a node that is participating as a manager."
@@ -56,7 +53,7 @@ public record MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
 
   private CompletionStage<ApiResponse> init(ApiRequest request) {
     InitRequest body = DockerMapper.read(request.json(), InitRequest.class);
-    // Only an active manager, or one that has not read its log yet, may force a new cluster.
+    // Forcing needs an active manager (else activeSwarm throws), or one yet to read its log.
     boolean reinitialize = body.forceNewCluster() && lifecycle.state() != LocalNodeState.INACTIVE;
     if (!reinitialize) {
       gate.requireNotInSwarm();
@@ -136,6 +133,7 @@ public record MembershipRoutes(SwarmLifecycle lifecycle, ManagerGate gate) {
     if (managers.size() <= 1) {
       return LAST_MANAGER_MESSAGE;
     }
+    // Whether this manager's data is current, and the other reachable managers are no majority.
     boolean losesQuorum =
         swarm.leader().staleReason().isEmpty() && reachable - 2 <= managers.size() - reachable;
     String quorumWarning =

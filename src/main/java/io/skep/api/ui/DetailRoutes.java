@@ -31,10 +31,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * The data for the dashboard's detail pages: a service's health, and the networks, secrets, configs
- * and volumes with the services that use them.
- */
+/** Data for the dashboard: a service's health, and which services use which other objects. */
 public record DetailRoutes(ManagerGate gate, Function<Principal, Rights> rights) {
   public void addTo(Router.Builder routes) {
     routes
@@ -69,7 +66,7 @@ public record DetailRoutes(ManagerGate gate, Function<Principal, Rights> rights)
         Json.object()
             .put("id", found.id().value())
             .put("name", found.value().name())
-            .put("nodes", matches.available());
+            .put("nodes", matches.available()); // ready and active
     json.set("health", Verdicts.json(health.verdict()));
     ArrayNode constraints = json.putArray("constraints");
     matches
@@ -84,6 +81,7 @@ public record DetailRoutes(ManagerGate gate, Function<Principal, Rights> rights)
         .forEach(json.putArray("may")::add);
     if (health.verdict().needsAttention()) {
       Rights clientRights = rights.apply(request.principal());
+      // Offer the last revision that was rolled out successfully.
       RollbackTarget.of(gate.activeSwarm().history().cancellableBy(request), view, found.id())
           .filter(
               target ->

@@ -79,13 +79,13 @@ public final class RunsRoute {
               each -> asRunStart(job.id(), each))
           .filter(start -> start.index() <= view.index())
           .limit(limit - 1)
-          .takeWhile(start -> start.index() > view.horizon().index()) // older states are gone
+          .takeWhile(start -> start.index() > view.horizon().index()) // older ones are pruned
           .forEach(start -> add(runs, runBefore(start, request), view));
     }
     return ApiResponse.json(200, json);
   }
 
-  /** Every rollback or update starts a run, except a NOTE, which leaves the revision as it is. */
+  /** Each rollback or update starts a run, except a NOTE, which keeps the service's revision. */
   private static Optional<RunStart> asRunStart(ServiceId job, StoredEvent stored) {
     Recorded<?> recorded = LoggedEvents.of(stored).recorded();
     Object event = recorded.event();

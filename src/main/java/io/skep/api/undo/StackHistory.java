@@ -16,9 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * Searches the event log on disk, newest page first, for stack commands: the groups of requests
- * that one {@code docker stack deploy} or {@code docker stack rm} sent.
- *
- * @param visibility restricts the search to the events that the client may see
+ * that one {@code docker stack deploy} or {@code docker stack rm} sent, each at most {@code
+ * MAX_PAUSE} after the last. Finds only the unarchived events that the client may see.
  */
 record StackHistory(SwarmHistory history, EventVisibility visibility, long lastIndex) {
   /** Returns the commands that ended at or after the given time. */

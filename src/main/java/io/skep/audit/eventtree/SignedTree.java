@@ -28,7 +28,7 @@ public final class SignedTree {
     this.log = log;
   }
 
-  /** Returns the tree at an earlier size, which must not be below the number of archived events. */
+  /** Returns the tree at an earlier size, at least the number of events moved to the archive. */
   public SignedTree at(long earlierSize) {
     return new SignedTree(files.rangeAt(earlierSize), signer, files, log);
   }

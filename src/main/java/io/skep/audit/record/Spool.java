@@ -46,7 +46,7 @@ final class Spool {
   private long fileBytes;
   private @Nullable String ioError;
 
-  /** Counts the records dropped while the spool is full; frozen once {@link #next} returns it. */
+  /** Counts the records dropped while the spool is full; final once {@link #next} returns it. */
   private @Nullable RequestRecord lossRecord;
 
   /** Loads the file. Requests that were open when the daemon stopped get no outcome. */
@@ -90,6 +90,7 @@ final class Spool {
     return true;
   }
 
+  /** Returns a record with the action "lose" and a {@code repeated} count of 1. */
   private static RequestRecord newLossRecord(RequestRecord first) {
     return new RequestRecord(
         first.id(),
@@ -101,7 +102,6 @@ final class Spool {
         null);
   }
 
-  /** Completes a record and queues it for sending. */
   void end(RequestRecord record) {
     write(new Line(null, record, null), false);
   }

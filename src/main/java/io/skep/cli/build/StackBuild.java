@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * Builds a stack's images on the engine of the manager that the command talks to. Each image is
- * built under a temporary {@link BuildTag}, by which the plan finds it. It gets its regular name
- * only once its deployment has started, so that nobody else deploys a failed or declined build.
+ * built under a temporary {@link BuildTag}, by which the deployment finds it. It gets its regular
+ * name only once that has started, so that nobody else deploys a failed or declined build.
  */
 public final class StackBuild implements AutoCloseable {
   /** A build tag this old was left behind by a command that was killed. */
@@ -193,7 +193,7 @@ public final class StackBuild implements AutoCloseable {
   private boolean supportsBuildTags(ApiClient client) {
     JsonNode upgrade = client.get("/skep/v1/upgrade");
     if (!Feature.IMAGE_SENDING.existsInFormat(
-        upgrade.path("newest").asInt())) { // its newest storage format
+        upgrade.path("newest").asInt())) { // the manager's newest storage format
       throw new CommandFailed(
           "host: " + api.endpoint() + " (expected with --build: a manager of Skep 0.4.0 or later)");
     }

@@ -33,8 +33,9 @@ import java.util.stream.Stream;
 
 /**
  * Takes the nodes of a Docker context out of service one at a time, for an upgrade or a reboot. A
- * node has the {@link Maintenance} label until it and the services are back, so that its databases
- * wait for it however long that takes, and a later run knows where to resume.
+ * node has the {@link Maintenance} label until it and the services are back, so that tasks with
+ * local volumes on it wait for it however long that takes, and a later run knows where to resume.
+ * {@code pollOrFail} polls until its function returns no problem (an empty string).
  */
 final class RollingMaintenance implements AutoCloseable {
   /** How long services must keep all their tasks, because a crashing task runs at first. */
@@ -75,6 +76,7 @@ final class RollingMaintenance implements AutoCloseable {
           throw host.failure(
               "it is no longer the node that this context knows; run skep setup again");
         }
+        // managers first
         reachable.add(info.path("ControlAvailable").asBoolean() ? 0 : reachable.size(), host);
       } catch (CommandFailed failure) {
         unreachable.put(contextHost.nodeId(), failure.getMessage());
@@ -215,6 +217,7 @@ final class RollingMaintenance implements AutoCloseable {
     List<ServiceCount> before =
         serviceCounts().stream()
             .filter(count -> !ignoredServices.contains(count.name()))
+            // An interrupted run has lost the earlier counts, so they are estimated.
             .map(count -> node.isUnderMaintenance() ? count.assumedBaseline() : count)
             .toList();
     managers.updateNode(
@@ -278,7 +281,6 @@ final class RollingMaintenance implements AutoCloseable {
             task -> running.contains(task.at("/Status/ContainerStatus/ContainerID").asText()));
   }
 
-  /** Returns the node's tasks whose desired state is running. */
   Stream<JsonNode> tasks(ListedNode node) {
     String filters = "{\"node\":[\"" + node.id() + "\"],\"desired-state\":[\"running\"]}";
     return managers.get("/tasks?filters=" + UrlText.encode(filters)).valueStream();

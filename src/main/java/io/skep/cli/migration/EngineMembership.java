@@ -15,16 +15,15 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Takes this host's Docker Engine out of Docker Swarm, and back in as the same node. Rejoining
  * needs no restart: the engine loads its restored state directory when asked to create or join a
- * swarm. {@code progress.require} waits until its function lists nothing more to wait for.
+ * swarm. {@code progress.awaitOrFail} waits until its function lists nothing more to wait for.
  */
 record EngineMembership(ApiClient engine, SwarmDirectory swarmDir, Progress progress) {
-  /** For tasks that Docker Swarm failed to stop. A worker cannot see their own grace period. */
+  /** For tasks that Docker Swarm failed to stop. A worker cannot read a task's own grace period. */
   private static final int STOP_GRACE_SECONDS = 45;
 
   private static final int MAX_RESUME_ATTEMPTS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Returns the {@code Swarm} section of the engine's {@code /info}. */
   JsonNode info() {
     return engine.get("/info").path("Swarm");
   }

@@ -9,7 +9,7 @@ import io.skep.migration.ImportPlan;
 import java.time.Duration;
 import java.util.List;
 
-/** Makes this host's Skep daemon create, join or leave the new swarm during a migration. */
+/** Makes this host's Skep daemon create, join or leave the new swarm when Docker Swarm migrates. */
 record SkepMembership(ApiClient api, Progress progress) {
   // How long to poll; each poll returns what is still awaited, or an empty list when done.
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -45,7 +45,7 @@ record SkepMembership(ApiClient api, Progress progress) {
     }
   }
 
-  /** Creates the swarm with the saved identity and settings, unless it already exists. */
+  /** Creates the swarm with the old swarm's saved IDs and settings, unless it already exists. */
   void create(SavedSwarm saved, ObjectNode nodeAddresses) {
     if (!isInSwarm()) {
       api.post("/swarm/init", nodeAddresses.setAll(initRequest(saved)));

@@ -38,7 +38,6 @@ import java.util.stream.Collectors;
 final class SwarmReader {
   private SwarmReader() {}
 
-  /** Returns the raw API objects that a Compose export needs. */
   static SwarmObjects objects(ApiClient api) {
     SortedMap<String, JsonNode> services = byName(api.get("/services"), "/Spec/Name");
     SortedMap<String, JsonNode> networks =
@@ -94,7 +93,7 @@ final class SwarmReader {
   static Inventory importSource(ApiClient api) {
     RolloutDetector rollouts = new RolloutDetector(api.get("/services"));
     Inventory all = inventory(api, true, tasks(api, rollouts::addRunningTask));
-    all.services().replaceAll((_, service) -> rollouts.withRollout(service));
+    all.services().replaceAll((_, service) -> rollouts.withRollout(service)); // unfinished updates
     all.services().remove(SecretReader.SERVICE);
     all.networks().keySet().removeIf(ReadySignals::isSignalNetwork);
     return all;
@@ -216,6 +215,7 @@ final class SwarmReader {
             || (ended
                 && !state.equals("rejected")
                 && !container.path("ContainerID").asText().isEmpty());
+    // The flags: it should still run; it may have written to its volumes; it was shut down.
     return new Inventory.Task(
         json.path("Slot").asLong(),
         json.path("NodeID").asText(),

@@ -56,6 +56,7 @@ public final class RollbackCommand implements Callable<Integer> {
           revision == null
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
               : revision;
+      // ACTS: in a script, the command runs without asking.
       if (consent.needsPreview(ScriptDefault.ACTS)) {
         JsonNode plan =
             apiClient.call(
@@ -106,6 +107,7 @@ public final class RollbackCommand implements Callable<Integer> {
     Long next = null;
     do {
       next =
+          // true folds series of revisions into one entry; the result is the next page's cursor.
           pages.read(
               next,
               PAGE_SIZE,
@@ -120,7 +122,7 @@ public final class RollbackCommand implements Callable<Integer> {
     if (number < 2) {
       throw new CommandFailed("the service has no earlier revision of its application");
     }
-    // "sameAs" marks a rollback, and a "system:" principal one that Skep made itself.
+    // A revision with "sameAs" is a rollback; with a "system:" principal, Skep made it itself.
     if (last.get().has("sameAs") && last.get().path("principal").asText().startsWith("system:")) {
       throw new CommandFailed(
           "the last update has failed and is already rolled back, by revision %s (expected: --revision N; 'skep revisions' lists them)"

@@ -92,7 +92,7 @@ record NodeHealth(
 
   @Override
   public AgentAnswer examineHost() throws InterruptedException {
-    // no overlay address, and no nodes whose probes were lost
+    // ReadHost checks the firewalls; here without an overlay address, or senders to test.
     return networks.answer(new AgentQuestion.ReadHost("", List.of()));
   }
 

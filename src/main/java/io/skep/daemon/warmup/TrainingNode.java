@@ -73,7 +73,6 @@ final class TrainingNode implements AutoCloseable {
     post("/services/create", serviceSpec("training", 6));
   }
 
-  /** Returns the spec of a service whose containers these nodes simulate. */
   static String serviceSpec(String name, int replicas) {
     return """
     {"Name":"%s","TaskTemplate":{"ContainerSpec":{"Image":"training:1"}},\

@@ -44,7 +44,7 @@ public final class BackupWatch {
     this.stateLine = WATCHED_PREFIX + now;
     try {
       String stored = Files.readString(file).strip();
-      var _ = parseTime(stored);
+      var _ = parseTime(stored); // throws if the file is damaged
       this.stateLine = stored;
     } catch (IOException | DateTimeParseException _) {
       store();

@@ -21,14 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Queries all nodes in parallel for problems on their hosts that block swarm networks. */
+/**
+ * Queries all nodes in parallel for host problems, such as firewall rules, that block swarm
+ * networks. Extends the findings of {@link PathCheck}, which probes paths to nodes and tasks.
+ */
 final class HostCheck {
   /** Longer than a busy node needs to probe its firewalls. */
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(25);
 
   private HostCheck() {}
 
-  /** Checks the hosts, and adds the results to the faults found between them; blocks. */
   static NetworkReport of(SwarmView view, PathCheck.Findings pathFindings, AgentQuestions agents) {
     List<NetworkFault> pathFaults = pathFindings.faults();
     List<BlockedPort> closedPorts = pathFindings.closedPorts();

@@ -54,7 +54,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
       case IssueJoinPass issue -> JoinPasses.issue(state, issue);
       case UseJoinPass use -> JoinPasses.use(state, use);
       case RevokeJoinPass revoke -> JoinPasses.revoke(state, revoke);
-      case ClusterCommand.AdoptDefaults(int format) -> // of the release with this storage format
+      case ClusterCommand.AdoptDefaults(int format) -> // a release, by its storage format
           Decision.accept(new ClusterEvent.DefaultsAdopted(format));
       case FinishUpgrade(int format) ->
           format > state.format()
@@ -86,7 +86,7 @@ public final class ClusterDecider implements Decider<ClusterCommand, ClusterEven
     switch (command.root()) {
       case null -> {}
       case RootChange.Rotate next -> events.add(new RootRotationStarted(next.rotation()));
-      case RootChange.Keep keep -> events.add(new RootKept(keep.caKey()));
+      case RootChange.Keep keep -> events.add(new RootKept(keep.caKey())); // keeps the root CA
     }
     return new Decision.Accepted<>(events);
   }

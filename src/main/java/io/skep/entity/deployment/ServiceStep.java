@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a deployment does to one service.
+ * What a stack deployment does to one service.
  *
  * @param from the service when the step was planned; null for CREATE and KEEP
  * @param to the target version; null for REMOVE and KEEP
@@ -32,7 +32,7 @@ public record ServiceStep(
   public enum Action {
     CREATE,
     UPDATE,
-    /** Rolls the service back, without canary tasks and without running a job. */
+    /** Rolls the service back, without trial (canary) tasks and without running a job. */
     REVERT,
     REMOVE,
     /** Leaves the service unchanged; other steps may still wait for it. */
@@ -94,7 +94,7 @@ public record ServiceStep(
     return action != Action.KEEP;
   }
 
-  /** Whether the step leaves the service stopped. */
+  /** Whether the step leaves the service stopped (by a label), so that it runs no tasks. */
   public boolean stopsService() {
     return to != null && StoppedLabel.isStopped(to.spec());
   }

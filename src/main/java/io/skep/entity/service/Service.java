@@ -72,7 +72,7 @@ public record Service(
     return unpromotedCanaries().isPresent();
   }
 
-  /** Whether a task of this revision is a canary that has not been promoted. */
+  /** Whether a task is an unpromoted canary: newer than the last stable revision. */
   public boolean isCanary(long taskRevision) {
     return unpromotedCanaries().filter(phase -> taskRevision > phase.stable()).isPresent();
   }
@@ -140,13 +140,12 @@ public record Service(
         : spec.updateConfig();
   }
 
-  /** Whether the current update or rollback has the order {@code start-first}. */
   public boolean startsFirst() {
     UpdateConfig config = rolloutConfig();
     return config != null && UpdateOrder.START_FIRST.is(config.order());
   }
 
-  /** Whether its labels forbid two tasks of a slot to use its local volumes at the same time. */
+  /** Whether its labels forbid two writers: its local volumes may never move or be shared. */
   public boolean forbidsTwoWriters() {
     TaskSpec task = spec.taskTemplate();
     return task != null
@@ -196,7 +195,7 @@ public record Service(
     return hasUpdateState(UpdateState.ROLLBACK_COMPLETED);
   }
 
-  /** Whether a command based on this revision would overwrite no other client's change. */
+  /** Whether a command based on this revision overwrites no change, except an automatic one. */
   boolean acceptsRevision(long clientRevision) {
     Automatic last = automation.automatic();
     return clientRevision == revision || (last != null && last.allowsUpdateFrom(clientRevision));

@@ -46,11 +46,11 @@ final class GroupCommit {
   private final Executor executor;
   private final PendingWrites waiting = new PendingWrites();
   private final List<Batch> inFlight = new ArrayList<>();
-  private long nextOrder;
-  private long openTerm;
-  private long leaderSinceTerm;
-  private long ownNewestTerm;
-  private long fencedByTerm;
+  private long nextOrder; // numbers the writes
+  private long openTerm; // the last term that this process opened; 0 for none
+  private long leaderSinceTerm; // since which only this process has led
+  private long ownNewestTerm; // the last term that this process began to open
+  private long fencedByTerm; // a newer term of another process; 0 for none
   private boolean retryScheduled;
   private boolean submitting;
   private @Nullable Function<byte[], CompletableFuture<List<OperationResult>>> submitEntry;
@@ -63,11 +63,8 @@ final class GroupCommit {
   }
 
   /**
-   * Limits of the queue.
-   *
-   * @param entryBytes the maximum size of an entry, unless a single write is larger
-   * @param waitingBytes the maximum size of all waiting writes; more are refused as overload
-   * @param overlapBytes how many bytes must be waiting before a second entry is sent
+   * The maximum size of an entry (unless a single write is larger) and of all waiting writes (more
+   * are refused as overload), and how many bytes must wait before a second entry is sent.
    */
   record Limits(int entryBytes, long waitingBytes, int overlapBytes) {}
 
@@ -135,9 +132,7 @@ final class GroupCommit {
 
   /**
    * Ends all writes, because another process has opened a newer term. All earlier entries have been
-   * applied, so a write is either committed already or never will be, and then fails.
-   *
-   * @param committedResult returns the result of an operation that was committed
+   * applied, so a write is either committed, with a {@code committedResult}, or fails for good.
    */
   void fence(long term, Function<byte[], Optional<OperationResult>> committedResult) {
     List<PendingWrite> abandoned;

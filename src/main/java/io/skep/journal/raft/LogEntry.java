@@ -7,21 +7,18 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A Raft log entry: a batch of journal operations, and its binary encoding.
- *
- * <p>The format is described in {@code docs/dev/storage-format.md}; its first byte is the version.
- *
- * @param term the Raft term in which the operations were submitted
- * @param processId a random id of the process that created the entry
+ * A Raft log entry: a batch of operations on the event journal, and its binary encoding. {@code
+ * term} is the Raft term in which they were submitted, and {@code processId} a random ID of the
+ * submitting process. See {@code docs/dev/storage-format.md}; the first byte is the version.
  */
 record LogEntry(long term, UUID processId, List<Operation> operations) {
   static final int VERSION = 1;
   private static final int WRITE_EVENTS = 1;
-  private static final int DELETE_EVENTS = 2; // hides an entity's events from its recovery
+  private static final int DELETE_EVENTS = 2; // hides events from an entity's replay
   private static final int SAVE_SNAPSHOT = 3;
   private static final int DELETE_SNAPSHOTS = 4;
   private static final int OPEN_TERM = 5; // starts a leader's term
-  private static final int SKIP_SEQUENCE_NRS = 6; // of events that were rejected
+  private static final int SKIP_SEQUENCE_NRS = 6; // skips the numbers of rejected events
   private static final int EMPTY_EVENTS = 7; // replaces payloads with their digests
   private static final int REMOVE_EVENTS = 8; // drops events from the start of the log
   static final int MAX_HEADER_BYTES = 40;

@@ -61,7 +61,7 @@ final class StoreBatch implements AutoCloseable {
     }
   }
 
-  /** Deletes events from the sequence index, so that recovery skips them. The rows remain. */
+  /** Deletes events from the index by entity and sequence number, so that replay skips them. */
   void hideEvents(String persistenceId, long from, long to) {
     try {
       if (to - from >= MAX_SINGLE_DELETES) {

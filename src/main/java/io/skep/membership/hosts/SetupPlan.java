@@ -50,7 +50,7 @@ public record SetupPlan(
   /** An existing swarm, with the labels of its spec. */
   public record Swarm(
       String id, Map<String, String> labels, List<ListedNode> nodes, List<SlotData> data) {
-    /** Only a swarm that {@code skep setup} created has its roles and defaults maintained. */
+    /** Only in a swarm that {@code skep setup} created does it maintain node roles and defaults. */
     public boolean isCreatedBySetup() {
       return labels.containsKey(LABEL);
     }
@@ -59,7 +59,6 @@ public record SetupPlan(
       return nodes.stream().filter(node -> node.id().equals(nodeId)).findFirst();
     }
 
-    /** Returns the address of a manager that is up. */
     public Optional<IpAddress> managerAddress() {
       return nodes.stream()
           .filter(node -> node.isManager() && node.isUp())
@@ -69,15 +68,12 @@ public record SetupPlan(
   }
 
   /**
-   * The options of {@code skep setup}.
-   *
-   * @param managers how many managers the swarm should have; 0 for the default
-   * @param subnet the subnet of the addresses to advertise; empty to choose them automatically
-   * @param lost the names or IDs of the nodes to remove
+   * The options of {@code skep setup}: the number of managers (0 for the default), the subnet of
+   * the addresses to advertise (empty to choose automatically), the names or IDs of the {@code
+   * lost} nodes to remove, and whether the reverse proxy is wanted.
    */
   public record Request(
       List<HostFacts> hosts, int managers, String subnet, List<String> lost, boolean wantsProxy) {
-    /** Returns the hosts that are not nodes of the swarm yet. */
     public List<HostFacts> newHosts(@Nullable Swarm swarm) {
       return hosts.stream()
           .filter(host -> swarm == null || swarm.node(host.get(HostFacts.NODE_ID)).isEmpty())
@@ -137,7 +133,7 @@ public record SetupPlan(
       remaining.removeAll(removals);
       joins.add(new Step(host, address, JoinMode.JOINS_AS_WORKER));
     }
-    // A slot's data policy says whether it may start empty elsewhere: freely, never, or later.
+    // A slot's data policy says when it may start empty elsewhere: freely, never, or after a delay.
     for (ListedNode node : removals) {
       Stream.ofNullable(swarm)
           .flatMap(it -> it.data().stream())

@@ -17,10 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service labels that restrict the host addresses on which ports are published. An invalid
- * label closes its ports, so that no port is exposed more widely than intended.
- *
- * @param limits one per label, narrowest port range first
+ * The service labels that restrict the host addresses on which ports are published, parsed into
+ * {@code limits} with the narrowest port range first. An invalid label closes its ports, so that no
+ * port is exposed more widely than intended.
  */
 public record PublishLabels(List<PortLimit> limits) {
   /** The label for all ports. A suffix such as {@code .8080} limits it to a port or range. */
@@ -95,7 +94,6 @@ public record PublishLabels(List<PortLimit> limits) {
         : new PublishScope(cidrs);
   }
 
-  /** Returns the addresses on which the port is published. */
   public PublishScope scope(PortConfig port) {
     for (PortLimit limit : limits) {
       if (limit.covers(port)) {
@@ -116,7 +114,6 @@ public record PublishLabels(List<PortLimit> limits) {
             .allMatch(port -> scope(port).equals(other.scope(port)));
   }
 
-  /** Validates the spec's publish labels, and returns the first error. */
   public static Optional<SpecFault> check(ServiceSpec spec) {
     Map<String, String> labels = Immutable.sortedOrEmpty(spec.labels());
     if (labels.keySet().stream().filter(PublishLabels::isPublishLabel).count() > MAX_ENTRIES) {
@@ -150,7 +147,7 @@ public record PublishLabels(List<PortLimit> limits) {
     if (cidrs.stream().anyMatch(block -> block.matches("fe[89ab][0-9a-f]:.*"))) {
       return "no link-local IPv6 address";
     }
-    // 0 in the label for all ports
+    // first() is 0 only for the label that covers all ports.
     if (limit.first() > 0 && ports.stream().noneMatch(limit::covers)) {
       return "a port that the service publishes; it is the published port, not the target";
     }

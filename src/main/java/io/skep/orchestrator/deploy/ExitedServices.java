@@ -27,10 +27,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a rollback from rerunning a Compose service that had already exited, because it may be a
- * seed or a migration, and repeating it can damage data. Like a job, the service gets its spec back
- * but stays idle ({@link Service#runsNoTasks}). The deployment records how the service ended,
- * because the tasks that show it may be removed.
+ * Keeps a rollback from rerunning a Compose service that had already exited, because it may seed or
+ * migrate a database, and repeating that can damage data. Like a job, the service gets its spec
+ * back but stays idle ({@link Service#runsNoTasks}). The deployment records how the service ended,
+ * because the tasks that show it may be removed. A {@link Version} is a step's target spec, with
+ * its revision (0 if new) and that ending. A task is "wanted" while it is desired to run.
  */
 public final class ExitedServices {
   private ExitedServices() {}
@@ -98,7 +99,6 @@ public final class ExitedServices {
         : idleStatus(to.ending(), now);
   }
 
-  /** Returns the update status that keeps a service idle; null if the ending is null. */
   static @Nullable UpdateStatus idleStatus(@Nullable Ending ending, Instant now) {
     return ending == null
         ? null
@@ -113,10 +113,8 @@ public final class ExitedServices {
 
   /**
    * Returns the {@code ForceUpdate} counter for an idle service that gets the spec of its last
-   * tasks again; empty for any other service. If those tasks completed, the counter is theirs, so
-   * that they count as up to date. Otherwise it is one higher, so that they are replaced.
-   *
-   * @param mustRun whether to replace the tasks even if they completed
+   * tasks again; else empty. If they completed and {@code mustRun} is false, it is the tasks' own
+   * counter, so that they count as up to date. Otherwise it is one higher, to replace them.
    */
   public static OptionalLong forceUpdateCounter(
       SwarmView view, ServiceId id, TaskSpec spec, boolean mustRun) {

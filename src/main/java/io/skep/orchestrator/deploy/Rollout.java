@@ -133,7 +133,7 @@ public record Rollout(
         Version to = requireNonNull(step.to());
         yield Optional.of(
             new CreateService(
-                to.spec().withoutLabel(RebalanceLabel.LABEL),
+                to.spec().withoutLabel(RebalanceLabel.LABEL), // no tasks to rebalance yet
                 to.registryAuth(),
                 ExitedServices.afterCreation(view, to, now)));
       }
@@ -175,6 +175,7 @@ public record Rollout(
         to.spec().equals(current.spec())
             && (cause.rollback() || Objects.equals(auth, current.registryAuth()))
             && (!isJob || JobOutcome.isComplete(view, step.id()));
+    // An exited Compose service or a job stays idle; any other service begins a rolling rollback.
     UpdateStatus status =
         Objects.requireNonNullElse(
             ExitedServices.idleStatus(ExitedServices.afterRevert(view, step, step.id()), now),
@@ -189,7 +190,7 @@ public record Rollout(
             new RollBackToRevision(to.spec(), to.revision(), current.revision(), status, auth));
   }
 
-  /** Returns the readiness of the step's service; empty if the step has not started. */
+  /** Returns the step's readiness; empty before it starts. READY waits for old tasks to stop. */
   public Optional<Readiness> readiness(ServiceStep step) {
     return taskReadiness(step)
         .map(
@@ -268,6 +269,7 @@ public record Rollout(
             && step.changesService()
             && !cause.rollback()
             && BackupLabels.isBackup(service.spec());
+    // Any other cron job is ready at once, unless the swarm's defaults say to watch its first run.
     if (!Schedule.isSetOn(service.spec()) || hasWaitingDependents(step) || isManualBackup) {
       return Optional.of(watch(step).readiness());
     }
@@ -460,6 +462,7 @@ public record Rollout(
     ServiceSpec spec = service(dependency).map(Service::spec).orElse(null);
     return spec != null
         && Objects.requireNonNullElse(
+            // The deployment's option decides; by default, newer swarms overlap Compose services.
             deployment.spec().overlap(),
             view.hasAdopted(Default.OVERLAPPING_MONITORING) && ComposeService.isOfComposeFile(spec))
         && !runsOnce(step)

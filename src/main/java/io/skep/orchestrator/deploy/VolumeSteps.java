@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Creates the cluster (CSI) volumes of a stack deployment. No service is changed until the drivers
- * have created them; a volume's {@code info()} is null until then.
+ * have created them; a volume's {@code info()} is null until then. A view is the swarm's state.
  */
 public record VolumeSteps(SwarmView view, StackChanges changes) {
   /** How long a driver's error is tolerated, because the next attempt may succeed. */
@@ -38,7 +38,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
         .toList();
   }
 
-  /** Returns the names of the volumes that exist. They stay, however the deployment ends. */
+  /** Returns the names of the volumes not yet deleted. They stay, however the deployment ends. */
   public List<String> existingNames() {
     return storedVolumes()
         .map(Versioned::value)
@@ -62,7 +62,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
 
   private static Readiness readiness(Versioned<Volume> entry, Deployment deployment, Instant now) {
     Volume volume = entry.value();
-    Instant start = deployment.origin().time();
+    Instant start = deployment.origin().time(); // when it was requested
     Instant deadline = start.plusSeconds(deployment.spec().timeoutSeconds());
     if (volume
         .faultOn(null) // no node: an error of the volume itself
@@ -101,7 +101,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
                 each.object().id(),
                 topology == null ? List.of() : topology.requisite());
         swarm.append(
-            // The true assumes that the driver can detach the volume from a node.
+            // true: the driver is assumed to support detaching.
             each.object().persistenceId(), new VolumeEvent.VolumeProvisioned(info, true), meta);
       }
     }

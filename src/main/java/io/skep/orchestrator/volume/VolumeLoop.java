@@ -16,15 +16,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the leader makes the due calls to cluster volume drivers, with backoff. A volume has
- * at most one call in flight on the leader and one on each node, and never waits for another
- * volume. Not thread-safe.
+ * Decides when the leader makes the due calls to cluster volume (CSI) drivers, with backoff. A
+ * volume has at most one call in flight on the leader and one on each node, and never waits for
+ * another volume. Not thread-safe.
  *
  * <p>A call on the leader starts only after leadership is confirmed, and is aborted {@link
- * #CALL_TIMEOUT} after that check began. So all calls of earlier leaders are over one lease into
- * this term. Until then, no volume or attachment from before this term is deleted or detached,
+ * #CALL_TIMEOUT} after that check began. So all calls of earlier leaders are over once this term is
+ * that old. Until then, no volume or attachment from before this term is deleted or detached,
  * because an earlier leader's attach could complete afterwards. An epoch is the serial number of an
- * attachment.
+ * attachment, and a volume's {@code epochs()} is its latest.
  */
 public final class VolumeLoop {
   /** The timeout of a call on the leader; the same as in Swarm. */
@@ -45,7 +45,7 @@ public final class VolumeLoop {
 
   private record CallTarget(VolumeId volume, @Nullable NodeId node) {
     static CallTarget of(VolumeCall call) {
-      return new CallTarget(call.volume(), call.asked()); // asked: the driver's node
+      return new CallTarget(call.volume(), call.asked()); // asked: its node, or null for the leader
     }
   }
 

@@ -37,7 +37,7 @@ final class InnerResolver implements Closeable {
   /** Above the kernel's range of ephemeral ports. */
   private static final int PORT = 61_953;
 
-  /** The nftables rule that redirects the container's queries here. */
+  /** The nftables rule that redirects queries here, except this server's own (FORWARD_SOURCE). */
   private static final String REDIRECT_RULE =
       "ip daddr %s ip saddr != %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
           .formatted(ENGINE_RESOLVER, FORWARD_SOURCE, ENGINE_RESOLVER, PORT);
@@ -110,7 +110,7 @@ final class InnerResolver implements Closeable {
     return List.of(
         REDIRECT_RULE,
         "ip daddr %s meta l4proto { tcp, udp } th dport 53 dnat ip to %s:%d"
-            .formatted(container.resolver(), ENGINE_RESOLVER, PORT + 1));
+            .formatted(container.resolver(), ENGINE_RESOLVER, PORT + 1)); // the node's name server
   }
 
   private byte[] answerAsUpstream(byte[] query, boolean overTcp) throws IOException {
@@ -144,6 +144,7 @@ final class InnerResolver implements Closeable {
       long pid = current.container().pid();
       byte[] answer =
           forward(pid, FORWARD_SOURCE, ENGINE_RESOLVER, query, overTcp, ENGINE_TIMEOUT_MILLIS);
+      // After a SERVFAIL, try the user's third name server, which the engine ignores.
       List<String> servers = current.container().nameservers();
       return servers.size() > MAX_USER_SERVERS
               && answer.length > 3

@@ -14,10 +14,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The swarm's network state as the managers have sent it. Immutable; all maps are by ID.
- *
- * @param version the log index of the last event that it includes
- * @param port the UDP port of VXLAN
+ * The swarm's network state as the managers have sent it. Immutable; all maps are by ID. {@code
+ * version} is the log index of the last event that it includes, {@code port} the VXLAN UDP port.
  */
 public record NetworkState(
     long version,
@@ -38,7 +36,7 @@ public record NetworkState(
           HashTreePMap.empty());
 
   public NetworkState with(NetworkUpdate update) {
-    NetworkState before = update.complete() ? NONE : this;
+    NetworkState before = update.complete() ? NONE : this; // complete: not a delta
     return new NetworkState(
         update.version(),
         update.port(),

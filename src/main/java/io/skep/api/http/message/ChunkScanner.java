@@ -10,7 +10,6 @@ import java.util.HexFormat;
  */
 final class ChunkScanner {
 
-  /** The scanner's state, with a description of the expected input for error messages. */
   private enum State {
     SIZE_START("a chunk length"),
     SIZE("a chunk length, a semicolon or CRLF"),

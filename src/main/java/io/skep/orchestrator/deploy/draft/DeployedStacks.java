@@ -38,6 +38,7 @@ public final class DeployedStacks {
         .filter(spec -> spec.label(StackSpec.NAMESPACE).filter(stack::equals).isPresent())
         .forEach(spec -> services.put(String.valueOf(spec.name()), spec));
     Deployments all = view.shared().deployments();
+    // The second argument lists how earlier deployments read their files: as Compose or as a stack.
     return new DeployedStack(
         services,
         all
