@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * another run or an outage are merged into one late run.
  */
 public final class CronPlanner implements Planner<ServiceId> {
-  /** How far back to search for a due run if the clock was set back, at a time that is unknown. */
+  /** How far back to search for a due run after a clock correction, whose time is not known. */
   private static final Duration LOOK_BACK = Plan.MAX_WAKE_DELAY.multipliedBy(2);
 
   private final Limits limits;
@@ -66,7 +66,7 @@ public final class CronPlanner implements Planner<ServiceId> {
     Versioned<Service> entry = view.services().get(id);
     Instant due = entry == null ? null : nextRun(entry.value(), now).orElse(null);
     if (entry == null || due == null || due.isAfter(now)) {
-      return new Plan(List.of(), due);
+      return new Plan(List.of(), due); // No commands; plan again when the run is due.
     }
     if (JobRuns.isInProgress(view, id, now, limits)) {
       return new Plan(List.of(), now.plus(Plan.MAX_WAKE_DELAY));

@@ -41,7 +41,7 @@ public record ScalingPlan(
   private static final int SAMPLE_SIZE = 10;
   private static final ScalingPlan NO_CHANGE = new ScalingPlan(null, null);
 
-  /** Returns the next request; the service's measurement {@code round} rotates the task sample. */
+  /** Returns the request for a load measurement; each {@code round} samples the next tasks. */
   static LoadRequest loadRequest(
       SwarmView view, ServiceId id, Autoscaling scaling, long requestNumber, long round) {
     List<TaskId> running =
@@ -70,7 +70,7 @@ public record ScalingPlan(
     if (service == null
         || scaling == null
         || service.revision() != request.revision()
-        || !service.withoutCanaries().hasNoOpenUpdate()
+        || !service.withoutCanaries().hasNoOpenUpdate() // mid-update, not counting a canary trial
         || request.running() == 0) {
       return NO_CHANGE;
     }
@@ -129,7 +129,7 @@ public record ScalingPlan(
         .collect(Collectors.joining("; "));
   }
 
-  /** Scales toward the desired count; finds by binary search the most that swarm limits allow. */
+  /** Scales toward the desired count. A binary search finds the highest that the limits allow. */
   private static ScalingPlan scaleTo(
       SwarmView view, Limits limits, ServiceId id, long desired, String reason) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();
@@ -164,7 +164,7 @@ public record ScalingPlan(
   private static Optional<Exceeded> refusal(
       SwarmView view, Limits limits, Usage usage, LoopStep.ServiceChange<?> change) {
     String id = change.id().value();
-    LimitRules.Claim claim =
+    LimitRules.Claim claim = // whether the service alone is too large, and what it would use
         LimitRules.claim(limits, view, EntityKind.SERVICE, id, change.command()).orElseThrow();
     return claim.refusal().or(() -> usage.reserve(EntityKind.SERVICE, id, claim.demand()));
   }

@@ -24,9 +24,8 @@ final class TcpHostProbe implements HostProbe {
   private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
   /**
-   * How long an answer stays valid. Must be longer than the interval between probes, and shorter
-   * than the time until a silent node counts as failed, or a host that died in between would seem
-   * alive.
+   * How long an answer stays valid: longer than the interval between probes, but shorter than the
+   * time until a silent node counts as failed, or a host that died in between would seem alive.
    */
   private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -103,6 +102,7 @@ final class TcpHostProbe implements HostProbe {
     return at != null && System.nanoTime() - at < ANSWER_TTL_NANOS;
   }
 
+  /** A refusal does not count for a node with an agent session, as it may use another port. */
   @Override
   public Set<NodeId> nodesWithoutDaemon(Predicate<NodeId> hasSession) {
     long now = System.nanoTime();

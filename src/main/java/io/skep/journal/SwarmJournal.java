@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  * event-sourced object, such as a service; an index is a position in the log. Thread-safe.
  */
 public interface SwarmJournal extends AutoCloseable {
-  /** The journal's subdirectory of ballast files, for {@link #releaseDiskReserve}. */
+  /** The journal's subdirectory of preallocated files, for {@link #releaseDiskReserve}. */
   String RESERVE_DIRECTORY = "reserve";
 
   EventLog log();
@@ -121,9 +121,7 @@ public interface SwarmJournal extends AutoCloseable {
     return OptionalLong.empty();
   }
 
-  /**
-   * Like {@link #storedBytes}, but without unflushed data, which grows when payloads are removed.
-   */
+  /** Like {@link #storedBytes}, but without unflushed data, which removing payloads increases. */
   default OptionalLong flushedBytes() {
     return storedBytes();
   }
@@ -144,7 +142,8 @@ public interface SwarmJournal extends AutoCloseable {
    * Writes the first events of an entity without starting its actor, if this journal supports that.
    * An actor that starts later recovers only after the write has finished.
    *
-   * @param hasNoActor checked after the point from which a new actor would wait for this write
+   * @param hasNoActor whether the entity has no actor; called once a new one would wait for the
+   *     write
    * @return empty if nothing was written, for example because the entity already has events
    */
   default Optional<CompletionStage<?>> writeFirstEvents(

@@ -34,7 +34,7 @@ public final class Gossip implements AutoCloseable {
   private final List<GossipListener> listeners = new CopyOnWriteArrayList<>();
   private final GossipInstance.Starter starter;
   private final SeedNode seedNode;
-  private volatile GossipInstance instance;
+  private volatile GossipInstance instance; // the current actor system; replaced at a restart
   private volatile boolean closed;
   private volatile Map<NodeId, Liveness> nodes = Map.of();
   private volatile Set<NodeId> departed = Set.of();
@@ -146,9 +146,7 @@ public final class Gossip implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs on actor threads. Ignores the argument, and publishes whichever view is latest by then.
-   */
+  /** Runs on actor threads. Ignores the argument, and publishes the view that is latest by then. */
   private void onViewChanged(MembershipView view) {
     submit(() -> publish(instance.view()));
   }

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a service's canary tasks have failed, and how promoted ones count afterwards. */
+/** Decides whether canaries (new tasks on trial before an update) have failed or are promoted. */
 final class CanaryOutcome {
   /** How long a canary may take to become healthy if its service sets no update deadline. */
   private static final Duration DEFAULT_HEALTHY_TIMEOUT = Duration.ofMinutes(10);
@@ -74,7 +74,7 @@ final class CanaryOutcome {
             canary.entry().index()));
   }
 
-  /** Any exit fails a canary, but a problem of its node does not: that says nothing of its spec. */
+  /** Any exit fails a canary. A problem of its node does not, as it says nothing about the spec. */
   private static boolean hasFailed(Task task) {
     return switch (task.outcome()) {
       case COMPLETED, CRASHED, REJECTED -> true;
@@ -89,7 +89,7 @@ final class CanaryOutcome {
     Task task = slotTask.task();
     return phase != null
         && promotedAt != null
-        && task.revision() >= phase.since() // the revision of the current canaries
+        && task.revision() >= phase.since() // the first revision of the current canaries
         && task.runningAt() != null
         && !task.runningAt().isAfter(promotedAt)
         && (slotTask.isWanted()

@@ -25,7 +25,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
   private final ServiceId service;
   private final boolean global;
   private final Map<Slot, Set<TaskId>> tasks = new HashMap<>();
-  private final Set<Slot> active = new TreeSet<>(SlotTasks.ORDER);
+  private final Set<Slot> active = new TreeSet<>(SlotTasks.ORDER); // the slots that are not idle
   private final Map<Slot, IdleSlot> idle = new HashMap<>();
 
   /** The idle slots that have yet to be updated, in update order. */
@@ -74,6 +74,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
     }
   }
 
+  /** Plans for the active slots and the next in line; false if all slots must be planned. */
   @Override
   public boolean planNextStep(ServiceContext context) {
     RestartSupervisor restarts = new RestartSupervisor(context);
@@ -115,7 +116,7 @@ final class IncrementalUpdatePlanner implements IncrementalPlanner {
     UpdateLoad load = update.planSingleSlot(slot).orElse(null);
     boolean awaitsUpdate = update.awaitsUpdate(slot);
     Plan plan = dryRun.plan().build();
-    if (load == null || !plan.commands().isEmpty()) {
+    if (load == null || !plan.commands().isEmpty()) { // null: a task of the update has failed
       return;
     }
     IdleSlot idleSlot =

@@ -49,7 +49,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
             previousNumbers.putIfAbsent(withPublishedPort(port, NO_PORT), port.publishedPort()));
     Map<String, BitSet> taken = dynamic.isEmpty() ? Map.of() : takenPorts(allocations, all);
     for (PortConfig port : dynamic) {
-      long assigned = previousNumbers.getOrDefault(port, NO_PORT);
+      long assigned = previousNumbers.getOrDefault(port, NO_PORT); // A port keeps its number.
       if (assigned == 0) {
         String protocol = String.valueOf(port.protocol());
         long lastPort = lastAssigned.getOrDefault(protocol, MIN_DYNAMIC_PORT - 1);

@@ -196,12 +196,12 @@ public final class ControlClient {
                             : ControlManagerCalls.failWithStatus(response.response())));
   }
 
-  /** Connects to the other node that presents this ticket at a manager's {@link Relay}. Blocks. */
+  /** Connects to another node through the manager ({@link Relay}) that the ticket names. Blocks. */
   Socket relay(Ticket ticket) throws IOException {
     return openRawSocket(address(ticket.relay()), Relay.PATH + ticket.id()).socket();
   }
 
-  /** Calls a route that then hands over its raw TCP connection, and returns that. Blocks. */
+  /** Calls a route that hands over its TCP socket; returns the socket and a shared key. Blocks. */
   public KeyedSocket openRawSocket(InetSocketAddress to, String path) throws IOException {
     if (channels == null) {
       throw new Channels.Unsupported();

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the lifecycle of each task in a past period: how long its phases took and how it ended.
- * In a what-if replay, the tasks of a slot (replica) behave like its recorded tasks, in order.
+ * In a what-if replay, the tasks of a slot (replica) behave like its recorded tasks, in order. A
+ * span is one stay in a phase; its flag says whether a report from the task's node ended it.
  */
 final class RecordedLifecycles implements DryRunSwarm.Listener {
   private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -53,7 +54,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
             task -> {
               Task value = task.getValue().value();
               services.put(task.getKey(), value.serviceId());
-              if (value.isWanted()) {
+              if (value.isWanted()) { // It should run.
                 lastBySlot.put(Slot.of(view, value), lifecycle(task.getKey()));
               }
             });
@@ -105,6 +106,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
       lifecycle(id)
           .add(Phase.STARTING, new Span(now, now, true, null)); // One report skipped STARTING.
     }
+    // The medians omit phases that an exit cut short.
     if (!hasEnded || previous.phase() == Phase.STOPPING) {
       ServiceId service = services.get(id);
       if (service != null) {
@@ -162,7 +164,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
     allDurations.values().forEach(Collections::sort);
   }
 
-  /** Returns the median by the time until the task exited on its own. */
+  /** Returns the median lifecycle, ordered by how long the task ran until it exited on its own. */
   private static TaskLifecycle median(List<TaskLifecycle> lifecycles) {
     return lifecycles.stream()
         .sorted(
@@ -172,7 +174,6 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
         .get(lifecycles.size() / 2);
   }
 
-  /** Returns the lifecycle of a task that existed at the start. */
   TaskLifecycle of(TaskId id) {
     return lifecycles.getOrDefault(id, new TaskLifecycle());
   }

@@ -56,9 +56,9 @@ final class ReplayedAgents {
 
   private final TaskPhases phases = new TaskPhases(this::onPhaseChange);
   private final Map<TaskId, ReplayedTask> tasks = new HashMap<>();
-  private final Map<Slot, Integer> nextPositions = new HashMap<>();
-  private final DryRunSwarm swarm;
-  private final Timeline timeline;
+  private final Map<Slot, Integer> nextPositions = new HashMap<>(); // see recordedPosition
+  private final DryRunSwarm swarm; // the simulated managers
+  private final Timeline timeline; // the virtual clock, with its scheduled actions
   private final RecordedLifecycles lifecycles;
 
   ReplayedAgents(DryRunSwarm swarm, Timeline timeline, RecordedLifecycles lifecycles) {
@@ -80,10 +80,7 @@ final class ReplayedAgents {
     phases.onEvent(after, event);
   }
 
-  /**
-   * Returns when to execute a command: at its recorded time if that is soon, so that the recorded
-   * order is kept, and otherwise immediately.
-   */
+  /** When to run a command: at its recorded time if soon (to keep the order), else immediately. */
   Instant executionTime(PlannedCommand command) {
     return command instanceof PlannedCommand.ToTask to
         ? switch (to.command()) {
@@ -149,6 +146,7 @@ final class ReplayedAgents {
       return;
     }
     int occurrence = task.phaseCounts.merge(entered.phase(), 1, Integer::sum) - 1;
+    // the recorded task's stay in this phase
     Span recorded = task.lifecycle.span(entered.phase(), occurrence).orElse(null);
     Span span = entered.phase() == Phase.RUNNING ? ensureJobEnds(id, entered, recorded) : recorded;
     TaskStatus end = span == null ? null : span.end();
@@ -196,7 +194,7 @@ final class ReplayedAgents {
         .orElse(recorded);
   }
 
-  /** Returns when the phase ends; empty if the task keeps running. */
+  /** When the phase ends: as recorded, else after the median time; empty if the task runs on. */
   private Optional<Instant> phaseEnd(TaskId id, PhaseEntry entered, @Nullable Span span) {
     boolean inSync = span != null && isInSync(span.from(), entered.enteredAt());
     if (span != null && span.endedByReport()) {

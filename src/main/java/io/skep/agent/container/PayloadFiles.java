@@ -140,7 +140,7 @@ public final class PayloadFiles {
     String given = text == null ? "" : text;
     try {
       return Integer.parseInt(given);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException e) { // with Docker's message
       throw new TemplateException("strconv.Atoi: parsing \"" + given + "\": invalid syntax");
     }
   }
@@ -159,7 +159,7 @@ public final class PayloadFiles {
     return tmpfs.has(task.id().value());
   }
 
-  /** Lets a task reuse a container, by linking the directory it mounts to this task's files. */
+  /** Points the directory that a reused container mounts to the files of its new task. */
   void linkForReuse(AssignedTask task, String originalTaskId) {
     tmpfs.link(originalTaskId, task.id().value());
   }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 /**
  * Chooses a task's image according to its {@link PullPolicy}. Unless the policy is ALWAYS, the task
- * gets the same image as its service's previous containers on this node, because anybody may have
- * moved the tag since. TAKEN_OVER is the policy of a service that has replaced the containers of a
- * Docker Compose project. All methods block.
+ * gets the same (sticky) image as its service's previous containers on this node, because anybody
+ * may have moved the tag since. TAKEN_OVER is the policy of a service that has replaced the
+ * containers of a Docker Compose project. All methods block.
  */
 public record TaskImage(Engine engine, AssignedTask task) {
   /** Whether the image must be pulled. A restart of the service never pulls a newer image. */
@@ -47,9 +47,9 @@ public record TaskImage(Engine engine, AssignedTask task) {
         : Optional.empty();
   }
 
-  /** Returns the spec with the chosen image, and with the label by which later tasks find it. */
+  /** Returns the spec with the chosen image, and a label that lets later tasks reuse that image. */
   ContainerSpec applyTo(ContainerSpec spec) {
-    String runnable = engine.runnableImage(specImage()); // the reference to run it by
+    String runnable = engine.runnableImage(specImage()); // differs for an image pinned by ID
     return policy() == PullPolicy.ALWAYS || !runnable.equals(specImage())
         ? spec.withImage(runnable)
         : spec.withImage(stickyImage()).withLabel(TaskLabels.KEPT_IMAGE, labelValue());
@@ -66,7 +66,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
         : previousImage().or(this::composeImage).orElse(specImage());
   }
 
-  /** Returns the image of the replaced Compose container, if its tag has moved since. */
+  /** Returns the replaced Compose container's image if its tag has moved, so it is listed by ID. */
   private Optional<String> composeImage() {
     if (policy() != PullPolicy.TAKEN_OVER || task.spec().forceUpdate() > 0) {
       return Optional.empty();
@@ -122,7 +122,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
 
   private PullPolicy policy() {
     return PullPolicy.of(task.spec())
-        .filter(_ -> task.dependencies().options()) // the leader allows these label options
+        .filter(_ -> task.dependencies().options()) // whether the leader allows the policy's label
         .orElse(PullPolicy.ALWAYS);
   }
 

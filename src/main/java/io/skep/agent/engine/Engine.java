@@ -23,7 +23,6 @@ public interface Engine {
   /** Returns the node's description, without its TLS information, which the caller adds. */
   NodeDescription describe();
 
-  /** Lists the installed managed plugins, enabled or not. */
   List<EnginePlugin> plugins();
 
   default String dataRoot() {
@@ -69,10 +68,7 @@ public interface Engine {
    */
   Optional<Ending> terminationCause(String container);
 
-  /**
-   * Asks a container to stop, and kills it after the grace period. Returns when it has ended; does
-   * nothing if it has ended before or does not exist.
-   */
+  /** Stops a container and waits, killing it after the grace period; no-op if ended or missing. */
   void stop(String container, Duration grace);
 
   /** Kills a container; does nothing if it has ended or does not exist. */
@@ -83,8 +79,7 @@ public interface Engine {
 
   /**
    * Lists all containers, running or not, that have all of these labels; null matches any value.
-   * Here and in {@link #inspect}, labels are adjusted for reuse by {@link
-   * TaskLabels#withCurrentTask}.
+   * Here and in {@link #inspect}, a reused container's labels name its current task.
    */
   List<ContainerSummary> list(Map<String, @Nullable String> labels);
 
@@ -130,7 +125,7 @@ public interface Engine {
     return Optional.empty();
   }
 
-  /** Returns the reference to run for a spec's image; throws if that name must not be used. */
+  /** Returns the name to run an image by; throws if its use would bypass an access check. */
   default String runnableImage(String image) {
     return image;
   }
@@ -138,7 +133,7 @@ public interface Engine {
   /** Whether a volume exists and stores its data somewhere other than this node's disk. */
   boolean isRemoteVolume(String name);
 
-  /** Returns which of the queried objects exist on this node. The default reports all paths. */
+  /** Returns which of the queried objects exist on this node; by default, just all the paths. */
   default Inventory inventory(InventoryQuery query, NodeId node) {
     return new Inventory(List.of(), query.paths(), List.of(), List.of());
   }

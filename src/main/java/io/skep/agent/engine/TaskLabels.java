@@ -72,17 +72,14 @@ public final class TaskLabels {
   /** Marks a container to which its service's name resolves directly, without a virtual IP. */
   public static final String OWN_ADDRESS = "io.skep.own-address";
 
-  /**
-   * Only in the result of {@link #withCurrentTask}: the task for which a reused container was
-   * created.
-   */
+  /** Set only by {@link #withCurrentTask}: the task for which a reused container was created. */
   public static final String FIRST_TASK_ID = "first-task.id";
 
   private TaskLabels() {}
 
   /**
    * Returns a container's labels with the ID and name of its current task. Labels are immutable, so
-   * a container that a later task of its slot reuses is only renamed, and the name gives the ID.
+   * a container that a later task of the same replica reuses is only renamed; the name has the ID.
    */
   public static Map<String, String> withCurrentTask(String container, Map<String, String> labels) {
     Map<String, String> current = new TreeMap<>(labels);
@@ -91,7 +88,7 @@ public final class TaskLabels {
     String slotPrefix = firstTaskName.substring(0, firstTaskName.lastIndexOf('.') + 1);
     if (slotPrefix.isEmpty()
         || container.equals(firstTaskName)
-        || !labels.containsKey(ComposeService.LABEL)
+        || !labels.containsKey(ComposeService.LABEL) // Only services from Compose reuse containers.
         || !container.startsWith(slotPrefix)
         || !container.substring(slotPrefix.length()).matches("[a-z0-9]+")) {
       return current;
@@ -102,9 +99,7 @@ public final class TaskLabels {
     return current;
   }
 
-  /**
-   * Like {@link #withCurrentTask(String, Map)}, for the name and the labels in the engine's JSON.
-   */
+  /** Like the other overload, for a container's name and labels in the engine's JSON. */
   public static Map<String, String> withCurrentTask(JsonNode name, JsonNode labels) {
     Map<String, String> all = new TreeMap<>();
     labels.properties().forEach(label -> all.put(label.getKey(), label.getValue().asText()));

@@ -80,6 +80,7 @@ final class LeaderlessWatch {
 
   private void run() {
     try {
+      // Clears old failures while the session lasts; probes if it ends and is not renewed in time.
       while (!isClosed()) {
         if (!awaitSession(
             false, failures.equals(DetectedFailures.NONE) ? Duration.ofDays(1) : HANDOVER_PERIOD)) {
@@ -119,7 +120,7 @@ final class LeaderlessWatch {
             new PeerProbes(
                 selfId, new UdpTaskProber(System::nanoTime), node -> small && hosts.isDead(node));
         ProbeResponder _ = startResponder(selfPeer, initial.port())) {
-      peers.seed(failures);
+      peers.seed(failures); // Tasks that were found ended stay so.
       do {
         publish(peers.poll(state.get(), processes));
       } while (!awaitSession(true, PeerProbes.INTERVAL));

@@ -44,7 +44,7 @@ public record DiffRoutes(ManagerGate gate) {
             .orElseThrow(
                 () -> new ApiException(400, "from: missing (expected: an index or a time)"));
     Optional<AsOf> to = parseAsOf(request, "to");
-    return gate.viewAtStart(from, request)
+    return gate.viewAtStart(from, request) // the state then, or the oldest available
         .thenCombineAsync(
             to.map(asOf -> gate.view(asOf, request))
                 .orElseGet(
@@ -95,7 +95,7 @@ public record DiffRoutes(ManagerGate gate) {
     return json;
   }
 
-  /** Resolves the query's service or node at both points in time, as it may exist at only one. */
+  /** Resolves the query's service or node at both points in time; 404 if it exists at neither. */
   private static Optional<String> filterId(
       ApiRequest request, EntityKind kind, List<HistoryLookup> lookups) {
     return request

@@ -29,7 +29,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds a new manager: sends it the managers' shared keys, then adds it to the Raft group. */
+/** Adds a new manager: sends it the managers' encryption keys, then adds it to the Raft group. */
 public final class ManagerPromotion {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerPromotion.class);
 
@@ -131,7 +131,7 @@ public final class ManagerPromotion {
       throw new ControlException(409, "node " + node + " should be a worker");
     }
     int format = manager.view().current().storageFormat();
-    if (Math.max(ready.format(), Release.V0_1.format()) < format) {
+    if (Math.max(ready.format(), Release.V0_1.format()) < format) { // Unknown counts as the oldest.
       throw new ControlException(
           409,
           "node %s cannot read the swarm's events of format %d: upgrade it to Skep %s"

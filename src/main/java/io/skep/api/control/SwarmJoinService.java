@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Admits new nodes to the swarm, and issues and renews node certificates. */
+/** Admits new nodes, and issues and renews node certificates, for the CSR in each request. */
 public final class SwarmJoinService implements JoinService {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmJoinService.class);
 
@@ -175,6 +175,7 @@ public final class SwarmJoinService implements JoinService {
         .thenCompose(
             chain ->
                 joinTokenGrant
+                    // counts a use, if the token's uses are limited
                     .use(manager.commands(), node, meta)
                     .thenCompose(
                         used ->
@@ -260,6 +261,7 @@ public final class SwarmJoinService implements JoinService {
         .thenApply(chain -> new RenewalResponse(role.toString(), chain, trustRoot(cluster)));
   }
 
+  /** Certifies a node whose certificate is no longer valid, given its old key and a join token. */
   @Override
   public CompletionStage<RenewalResponse> readmit(RejoinRequest request, String remoteAddress) {
     Cluster cluster = cluster();

@@ -30,7 +30,7 @@ final class DeploymentJson {
   /** Returns the fields for a list of deployments. The progress excludes steps of a rollback. */
   static ObjectNode summary(SwarmView view, DeploymentId id, Deployment deployment) {
     DeploymentSpec spec = deployment.spec();
-    Meta origin = deployment.origin(); // of the request that started it
+    Meta origin = deployment.origin(); // the metadata of the request that started it
     ObjectNode json =
         Json.object()
             .put("id", id.value())
@@ -55,6 +55,7 @@ final class DeploymentJson {
     }
     Optional.ofNullable(origin.approver()).ifPresent(name -> json.put("approver", name));
     Optional.ofNullable(spec.undoes()).ifPresent(other -> json.put("undoes", other.value()));
+    // stop, start or restart
     Optional.ofNullable(spec.operation()).ifPresent(it -> json.put("operation", it.apiName()));
     DeploymentFailed failure = deployment.failure();
     if (failure != null) {
@@ -93,7 +94,7 @@ final class DeploymentJson {
                       .put("total", each.total()));
     }
     deployment.finished().stream()
-        .map(DeploymentEvent.StepFinished::object)
+        .map(DeploymentEvent.StepFinished::object) // the name of what the step changed
         .filter(object -> object.startsWith(ImageStep.STEP_NAME_PREFIX))
         .forEach(
             object ->
@@ -122,7 +123,7 @@ final class DeploymentJson {
         .filter(step -> step.problem() != null)
         .map(step -> step.object() + ": " + step.problem())
         .forEach(json.putArray("problems")::add);
-    if (found.value().hasFailed()) {
+    if (found.value().hasFailed()) { // Its new cluster volumes stay, even after a rollback.
       new VolumeSteps(view, found.value().changes())
           .existingNames()
           .forEach(name -> json.withArrayProperty("keptVolumes").add(name));

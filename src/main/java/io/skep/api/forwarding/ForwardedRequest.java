@@ -53,8 +53,8 @@ public final class ForwardedRequest {
 
   /**
    * The status with which a manager rejects a node that it does not know as a manager. The leader
-   * knows all managers, so the sender is not the leader. A 403 from the API itself is told apart by
-   * its {@link #INDEX} header.
+   * knows all managers, so the rejecting manager is not the leader. A 403 from the API itself is
+   * told apart by its {@link #INDEX} header.
    */
   private static final int FORBIDDEN = 403;
 
@@ -64,7 +64,7 @@ public final class ForwardedRequest {
   /** A small request that only the leader answers, in an API version that all managers support. */
   private static final String INDEX_PROBE_PATH = "/v1.24/swarm";
 
-  private static final String RAW_TARGET = "Raw-Request-URI";
+  private static final String RAW_TARGET = "Raw-Request-URI"; // Pekko's header for the unparsed URI
 
   /** Larger responses, and those of unknown length, are streamed instead of buffered. */
   private static final long MAX_BUFFERED_BYTES = 4L << 20;
@@ -104,8 +104,8 @@ public final class ForwardedRequest {
   }
 
   /**
-   * Sends a request to the leader; the result never fails. The extra headers are the request's id,
-   * and the index from which to search for its result if it was sent to another leader before.
+   * Sends a request to the leader; the result never fails. The extra headers are the request's id
+   * and, if an earlier leader got it too, the log index from which to search for that result.
    */
   CompletionStage<Outcome> send(
       InetSocketAddress leader, ApiRequest request, Map<String, String> extraHeaders) {
@@ -135,10 +135,7 @@ public final class ForwardedRequest {
             .thenAccept(leaderResponse -> leaderResponse.discardEntityBytes(materializer));
   }
 
-  /**
-   * Asks the leader for the index of the last event in its log; empty if that manager is not the
-   * leader. Fails if it does not respond.
-   */
+  /** Asks a leader for its last log index; empty if it does not lead. Fails without a response. */
   CompletionStage<OptionalLong> queryLastIndex(InetSocketAddress leader) {
     return client
         .send(

@@ -64,7 +64,7 @@ final class LinearizableReads {
     NO_LEADER
   }
 
-  /** Answers a read locally or through the leader; without one, fails with Swarm's message. */
+  /** Answers a read locally or through the leader; fails with Swarm's message if nobody leads. */
   CompletionStage<ApiResponse> answer(ApiRequest request, Handler localHandler) {
     return ForwardedRequest.isForwarded(request)
         ? freshnessAsLeader()

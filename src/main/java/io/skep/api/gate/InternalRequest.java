@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Sends requests from a manager to the leader on the manager's own behalf, with records as JSON
- * bodies. Clients cannot reach these routes.
+ * Sends requests from a manager to the leader on the manager's own behalf, with Java records as
+ * JSON bodies. Clients cannot reach these routes.
  */
 public final class InternalRequest {
   public static final String PATH_PREFIX = "/skep/internal/";

@@ -38,7 +38,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
   private final CompletableFuture<ConnectionUse> connectionUse = new CompletableFuture<>();
   private final CompletableFuture<Void> requestSent = new CompletableFuture<>();
   private final CompletableFuture<Void> readerDone; // The thread that reads the client has ended.
-  private final IncomingRequest incoming; // Is notified of the status before the client is.
+  private final IncomingRequest incoming; // Its listeners get the status before the client.
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   ProxyExchange(
@@ -104,7 +104,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       server.duplex().close();
       client.close();
     } finally {
-      incoming.ended(0); // 0 means no response; listeners that were notified ignore it.
+      incoming.ended(0); // Status 0 (no response), for the listeners not yet notified.
       connectionUse.complete(ConnectionUse.CLOSE);
       ended.complete(null);
       closeAsNeeded();
@@ -146,7 +146,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
 
   private void relayBody(ResponseHead head, BodyFraming framing) throws IOException {
     if (incoming.hasEndListeners()) {
-      LastLine last = new LastLine();
+      LastLine last = new LastLine(); // The listeners get only the body's last line.
       server.input().copyBody(framing, client, last);
       incoming.ended(head.status(), last.bytes());
     } else {

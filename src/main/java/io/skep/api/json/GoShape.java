@@ -174,6 +174,7 @@ final class GoShape {
   }
 
   private static ApiException typeError(JsonNode node, String goType, Position position) {
+    // Go's message quotes a number only if the target type is numeric too.
     boolean numeric = !goType.equals("string") && !goType.equals("bool");
     String kind =
         node.isNumber()

@@ -96,7 +96,7 @@ public record DrainPlanRoutes(ManagerGate gate) {
                       .put("goesDown", forecast.causesOutage(id, meta.time()))
                       .put("staysWithData", forecast.waitsForDataNode(id)));
             });
-    List<DrainConflict> conflicts = DrainConflict.of(view, node);
+    List<DrainConflict> conflicts = DrainConflict.of(view, node); // deployments in progress
     List<String> statefulInDeployments =
         conflicts.stream().flatMap(each -> each.servicesLosingData().stream()).toList();
     DrainDataRule.servicesLeavingData(view, node, forecast, statefulInDeployments)

@@ -51,9 +51,9 @@ public final class LocalNetworks {
 
   /** Prunes the engine's networks, except backing networks. */
   public CompletionStage<ApiResponse> prune(ApiRequest request) {
-    // 400 if they are malformed.
+    // Malformed filters get status 400.
     Map<String, List<String>> filters = new TreeMap<>(request.filters(400));
-    // Only if absent: the engine skips only networks that have all the "label!" labels.
+    // Not added to a client's own "label!" list: the engine skips only networks with all of them.
     filters.putIfAbsent("label!", List.of(TaskLabels.NETWORK_ID));
     String query = "filters=" + UrlText.encode(Json.line(filters).utf8String().strip());
     return RelayedRequests.send(engineProxy, request, query, request.body())

@@ -37,7 +37,7 @@ import java.util.regex.Pattern;
 
 /**
  * The routes for either secrets or configs, both called payloads; {@code K} is the type of their
- * IDs. "Sealed" means encrypted.
+ * IDs. "Sealed" means encrypted, which the swarm's secret box does.
  */
 public final class PayloadRoutes<K extends Comparable<K>> {
   private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}");
@@ -153,7 +153,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
 
   /** Fails if the secret names a driver that this manager, the leader, cannot call. */
   private static CompletionStage<Void> requireDriver(ActiveSwarm swarm, PayloadSpec spec) {
-    LogDriver driver = spec.driver();
+    LogDriver driver = spec.driver(); // a secret driver; the type is a name with options
     String name = driver == null ? null : driver.name();
     return name == null
         ? CompletableFuture.completedFuture(null)
@@ -219,7 +219,7 @@ public final class PayloadRoutes<K extends Comparable<K>> {
                 .filter(current -> Arrays.equals(current, payload))
                 .isPresent();
     if (renamed || changed) {
-      throw ErrorResponses.of(new OnlyLabels());
+      throw ErrorResponses.of(new OnlyLabels()); // Only labels may be updated.
     }
   }
 

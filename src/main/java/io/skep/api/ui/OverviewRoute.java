@@ -56,7 +56,8 @@ public final class OverviewRoute {
   }
 
   private CompletionStage<ApiResponse> respond(ApiRequest request, Supplier<SwarmView> view) {
-    Rights rights = identities.rights(request.principal());
+    Rights rights = identities.rights(request.principal()); // which rows the client may see
+    // A single response without "follow", or for a past moment (AsOf).
     if (!request.query().flag("follow")
         || AsOf.of(request.query(), request.headers()).isPresent()) {
       return gate.activeSwarm()
@@ -155,7 +156,7 @@ public final class OverviewRoute {
                   : nextAfter(seen, index));
     }
 
-    /** Completes at the next event, or when a health verdict may change because time has passed. */
+    /** Completes at the next event, or when the passing of time may change a service's health. */
     private CompletionStage<SwarmView> whenOutdated(Overview overview) {
       CompletableFuture<SwarmView> next =
           live.whenReached(overview.view().index() + 1).toCompletableFuture().copy();

@@ -47,7 +47,7 @@ record ProviderUser(Config settings, List<Map<String, Object>> sources) {
                       .toList()));
     }
     List<Boolean> verifications = emailVerifications().toList();
-    // Entra sends no such claim by default, but only tenant administrators set its addresses.
+    // Entra omits verification by default, but only tenant administrators set its addresses.
     if (mustBeVerified()
         && (verifications.isEmpty() ? !isEntra() : verifications.contains(false))) {
       throw OpenIdConnect.signInFailed(

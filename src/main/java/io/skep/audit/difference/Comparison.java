@@ -37,7 +37,7 @@ final class Comparison {
   }
 
   private final UnaryOperator<String> networkNames;
-  private final SecretMasking masking;
+  private final SecretMasking masking; // hides credentials; masked parts are the hidden text
   private final List<Difference> differences = new ArrayList<>();
 
   /** Differences in notation only, such as an empty list versus a missing one. */
@@ -120,7 +120,7 @@ final class Comparison {
     Function<JsonNode, List<String>> maskedParts =
         value ->
             value.isArray()
-                ? maskedParts(Fields.words(value))
+                ? maskedParts(Fields.words(value)) // the array's strings
                 : masking.maskedParts(Fields.credentialName(location.field()), value.asText(""));
     return ValueChanges.difference(
         location.name(),
@@ -197,6 +197,7 @@ final class Comparison {
             location.name() + " " + description));
   }
 
+  /** Pairs the entries (such as mounts): equal ones, then by displayed title, then by identity. */
   private void compareLists(Location location, JsonNode from, JsonNode to) {
     List<Entry> old = entries(location, from);
     List<Entry> current = entries(location, to);

@@ -33,7 +33,7 @@ public final class RootRotationRequest {
 
   private final CaConfig requested;
   private final Cluster cluster;
-  private final String root;
+  private final String root; // the current root certificate, as PEM
   private final Context context;
 
   /** What creating and checking roots needs. {@code Sealed} is an encrypted secret. */
@@ -66,7 +66,7 @@ public final class RootRotationRequest {
   private @Nullable RootChange change(Instant now) {
     String certificate = blankAsNull(requested.signingCaCert());
     String key = blankAsNull(requested.signingCaKey());
-    if (cluster.caKey() == null) {
+    if (cluster.caKey() == null) { // Only an external CA has the current root's key.
       if (certificate != null && key != null && RootCa.isSame(certificate, root)) {
         return new RootChange.Keep(context.encrypt().apply(RootCa.of(certificate, key, now).key()));
       }

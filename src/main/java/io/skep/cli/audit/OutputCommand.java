@@ -80,7 +80,8 @@ public final class OutputCommand implements Callable<Integer> {
 
   /**
    * Whether the argument names this task. Its form is {@code SERVICE.POSITION[.TASK_ID]}, where the
-   * position is a slot number, or for a task without a slot a node ID, a hostname or 0.
+   * position is a slot number, or for a task without a slot a node ID, a hostname or 0. The task ID
+   * may also follow in parentheses, and an {@code @} suffix after it is ignored.
    */
   private boolean matchesArgument(JsonNode task) {
     String[] nameParts = task.path("name").asText().split("\\.", 3);
@@ -99,7 +100,7 @@ public final class OutputCommand implements Callable<Integer> {
                                 suffix.substring(position.length() + 1).replaceFirst("@.*", ""))));
   }
 
-  /** For an argument that is no service, asks the API of "skep why" (told: in summarized form). */
+  /** Finds a task by ID through the API of "skep why"; {@code told} requests its summary form. */
   private JsonNode fetchTaskOutput(ApiClient apiClient) {
     JsonNode explanation;
     try {
@@ -130,7 +131,7 @@ public final class OutputCommand implements Callable<Integer> {
 
   private void print(PrintWriter out, JsonNode output) {
     List<JsonNode> tasks = output.path("tasks").valueStream().toList();
-    // "off" has the reason if saving output is turned off.
+    // The field "off" has the reason if saving output is turned off.
     if (tasks.isEmpty()) {
       out.println(id + ": " + output.path("off").asText("no output of a failed task is kept"));
     }
@@ -142,7 +143,7 @@ public final class OutputCommand implements Callable<Integer> {
   private static void printRemoval(PrintWriter out, JsonNode response) {
     int tasks = response.path("removed").asInt();
     out.println("Removed the output of " + tasks + (tasks == 1 ? " task." : " tasks."));
-    for (JsonNode manager : response.path("pending")) {
+    for (JsonNode manager : response.path("pending")) { // those that still have a copy
       out.println(
           "Manager " + manager.asText() + " does not answer; it removes its copy when it is back.");
     }

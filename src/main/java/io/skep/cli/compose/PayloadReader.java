@@ -34,7 +34,7 @@ record PayloadReader(
     Map<String, String> variables,
     Map<String, String> includedValues,
     Consumer<String> warn) {
-  /** Returns base64 contents by key. Removes unreadable, unused entries from the model. */
+  /** Returns base64 contents by key; drops unreadable, unused entries from the model's section. */
   ObjectNode readSection(ObjectNode model, String section) throws IOException {
     Set<String> used = new HashSet<>();
     model
@@ -57,7 +57,7 @@ record PayloadReader(
           contents.put(
               key, base64(readVariable(declared.path("environment").asText(), includedValue)));
         }
-        // Some versions of Compose print the variable's value here.
+        // Some versions of Compose put the variable's value into this field.
         ((ObjectNode) declared).remove("content");
       } catch (IOException e) {
         if (used.contains(key)) {

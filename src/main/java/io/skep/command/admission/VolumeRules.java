@@ -25,7 +25,8 @@ import java.util.Optional;
 
 /**
  * Checks commands to cluster volumes against the swarm's state (the view): their names and secrets,
- * and that forcing a volume off a node (a release) cuts off no known task.
+ * and that forcing a volume off a node (a release) cuts off no known task. A rule also names locks,
+ * which hold off conflicting commands. A {@link SealedPayload} is a stored secret.
  */
 public final class VolumeRules {
   private VolumeRules() {}
@@ -134,7 +135,7 @@ public final class VolumeRules {
         : Optional.empty();
   }
 
-  /** Refuses while the node is up and a task there holds a grant (the right to use the volume). */
+  /** Refuses while the node is up and a task there has not ended and may use the volume (grant). */
   private static Optional<Rejection> checkRelease(SwarmView view, VolumeId id, NodeId node) {
     Volume volume = view.shared().volumes().get(id).orElse(null);
     Attachment attachment = volume == null ? null : volume.attachmentOn(node).orElse(null);

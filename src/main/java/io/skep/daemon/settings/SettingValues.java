@@ -18,7 +18,7 @@ public final class SettingValues {
   private static final String SIZE = "skep.retention.size";
   private static final String IDEMPOTENCY_KEY_TTL = "skep.api.key-memory";
 
-  /** The limits that permanently erase history if they are set too low by mistake. */
+  /** The retention limits, which permanently erase recorded events if set too low by mistake. */
   private static final Set<String> HISTORY_LIMITS =
       Set.of(AGE, SIZE, "skep.retention.refused-age", "skep.trail.ttl");
 
@@ -60,7 +60,7 @@ public final class SettingValues {
       case DURATION -> checkAmount(key, kind, config.getDuration(key, TimeUnit.MILLISECONDS));
       case SIZE -> checkAmount(key, kind, config.getBytes(key));
       case COUNT -> checkAmount(key, kind, config.getLong(key));
-      case ON_OFF -> config.getBoolean(key);
+      case ON_OFF -> config.getBoolean(key); // only checks the type
       case LIST -> config.getStringList(key).forEach(each -> checkText(key, each));
       case TEXT -> checkText(key, config.getString(key));
     }

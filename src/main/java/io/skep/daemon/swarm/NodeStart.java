@@ -39,7 +39,7 @@ final class NodeStart {
             state,
             nodeKeys,
             dependencies,
-            // FOUND: founds a group if the log is new
+            // FOUND creates a Raft group, but only if the log is new.
             state.member() ? GroupConfig.Start.FOUND : GroupConfig.Start.JOIN);
     swarmNode.start();
     if (state.member()) {

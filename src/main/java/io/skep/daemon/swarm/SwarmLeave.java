@@ -69,10 +69,7 @@ final class SwarmLeave {
     }
   }
 
-  /**
-   * Tells the managers that this Skep daemon is stopping temporarily. Best effort: the managers can
-   * still see that the host is reachable.
-   */
+  /** Tells the managers that the daemon stops for now. Best effort, as they can probe the host. */
   static void announceStopping(ActorRef<AgentMessage> agent, ActorSystem<?> actors) {
     try {
       AskPattern.ask(agent, Agent.Stop::new, ANNOUNCE_TIMEOUT, actors.scheduler())
@@ -161,7 +158,7 @@ final class SwarmLeave {
                           dependencies.clock()),
                       NodeTransfers.none(),
                       null,
-                      List::of, // The host check finds no faults.
+                      List::of, // a check of the host that reports no faults
                       dependencies.directory().resolve("agent"),
                       dependencies.migrationDirectory(),
                       dependencies.clock())));

@@ -133,7 +133,7 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
         old.certificates().forEach(each -> credentials.remove(each.fingerprint()));
         approvals.clear();
       }
-      // Rule.stored parses leniently, because replaying an event must not fail.
+      // Rule.parseStored is lenient, because replaying an event must not fail.
       case RoleDefined e -> roles.put(e.role(), e.rules().stream().map(Rule::parseStored).toList());
       case RolesGranted e -> grants.put(e.subject(), e.roles());
       case CredentialIssued e -> credentials.put(e.fingerprint(), e);
@@ -144,10 +144,10 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
       case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
-      // The approved action failed to start.
+      // The approved action failed to start, so the approval may be used again.
       case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.reopen());
     }
-    roles.values().removeIf(List::isEmpty);
+    roles.values().removeIf(List::isEmpty); // A role is deleted by defining it without rules.
     grants.values().removeIf(List::isEmpty);
     credentials.values().removeIf(each -> each.expiresAt().isBefore(meta.time()));
     approvals.values().removeIf(each -> each.expiresAt().isBefore(meta.time()));

@@ -23,9 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the commands to a deployment into events, and applies those to its state. A deployment
- * fails at most once, and never resumes afterwards. In commands and steps, {@code back} means "part
- * of the rollback"; an "abandoned" deployment was cancelled without a rollback.
+ * Turns the commands to a deployment (one change of a stack) into events, and applies those to its
+ * state. A deployment fails at most once, and never resumes afterwards. A step changes one object,
+ * and {@code back} means that it is part of the rollback. An "abandoned" deployment was cancelled
+ * without a rollback. Discarded IDs are those of its secrets and configs that do not exist.
  */
 public record DeploymentDecider(String id)
     implements Decider<DeploymentCommand, DeploymentEvent, Deployment> {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastVxlan the VXLAN network identifier that was allocated last
  * @param lastPorts the port that was assigned last, by protocol
  * @param homes the nodes on which slots have local volumes; null in events of earlier versions
- * @param clockOffset the {@link io.skep.model.Meta#clockOffset} that the restart times refer to
+ * @param clockOffset the sum of wall-clock jumps, in milliseconds, that the restart times refer to
  * @param volumes the records of local volumes; null in events of earlier versions
  */
 public record DerivedState(
@@ -47,7 +47,7 @@ public record DerivedState(
     volumes = Immutable.list(volumes);
   }
 
-  /** The nodes ("homes") that have the local volumes of one slot of the service with this name. */
+  /** The nodes ("homes") with the local volumes of one slot (replica) of the named service. */
   public record Homes(String service, long slot, SlotData data) {}
 
   /** The restarts in a slot (on a node, if the service is global), in nanoseconds since 1970. */

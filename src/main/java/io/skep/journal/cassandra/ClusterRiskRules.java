@@ -28,7 +28,7 @@ final class ClusterRiskRules {
                 Collectors.groupingBy(Member::datacenter, TreeMap::new, Collectors.counting()));
   }
 
-  /** Returns the risks, those of losing events first, given the configured local datacenter. */
+  /** Returns the risks, those of losing events first. {@code datacenter} is the configured one. */
   static List<ClusterRisk> of(ClusterFacts facts, String datacenter) {
     var risks = new ClusterRiskRules(facts);
     risks.checkSync();

@@ -27,7 +27,7 @@ final class LogTakeover {
   private final UUID processId; // lets this process recognize its own terms
   private final String node; // this manager's name in the TermOpened event
   private final Keyspace keyspace;
-  private long claimedTerm;
+  private long claimedTerm; // by the takeover in progress; 0 for none
   private @Nullable TermStart start;
 
   LogTakeover(
@@ -75,7 +75,7 @@ final class LogTakeover {
           rows = commits.readAfterTakeover(tables)) {
         onCommitted.accept(rows);
       }
-      guard.requireNoLaterEvents(tables);
+      guard.requireNoLaterEvents(tables); // Throws if Cassandra has lost events.
       termStart = new TermStart(term, commits.lastIndex() + 1, now);
       start = termStart;
     }
@@ -116,6 +116,7 @@ final class LogTakeover {
     }
   }
 
+  /** Claims a term above the stored one, unless an earlier attempt did so, and returns it. */
   private long fence(Election elected) {
     var before = tables.terms().readCurrentTerm();
     requireOwnSwarm(before);

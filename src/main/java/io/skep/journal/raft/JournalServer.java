@@ -48,19 +48,19 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
   private final EntryApplier applier;
   private final StoreEventLog log;
   private final JournalThreads threads = new JournalThreads();
-  private final DiskSpace disk;
+  private final DiskSpace disk; // isEnough: the configured minimum is free
   private final DiskReserve reserve;
   private final LowSpacePolicy lowSpace = new LowSpacePolicy();
-  private final Checkpoints checkpoints;
+  private final Checkpoints checkpoints; // the Raft snapshots
   private final GroupCommit groupCommit;
-  private final LeaderTerm leaderTerm;
+  private final LeaderTerm leaderTerm; // onElected() enables writes if this member leads
   private final RaftManagers managers;
   private final CommitNotifier commitNotifier;
   private volatile @Nullable ManagerGroup group;
-  private boolean broken;
+  private boolean broken; // The member has failed, and has not been restarted.
   private boolean removed;
   private boolean storeFailed;
-  private long newestTerm = -1;
+  private long newestTerm = -1; // when the member last stopped
   private volatile @Nullable JournalUnavailableException unavailable;
 
   JournalServer(
@@ -128,10 +128,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  /**
-   * Frees part of the disk reserve (preallocated files) if the disk is full, so that a request that
-   * may free space can be written. See {@link io.skep.journal.SwarmJournal#releaseDiskReserve}.
-   */
+  /** Frees part of the disk reserve (preallocated files) for a request that may free space. */
   CompletionStage<Void> releaseDiskReserve() {
     if (!config.hasDiskReserve() || (unavailable == null && disk.isEnough())) {
       return CompletableFuture.completedStage(null);
@@ -141,7 +138,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
             .completeOnTimeout(null, SPACE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     threads.runOnMain(
         () -> {
-          lowSpace.grantCleanupAllowance();
+          lowSpace.grantCleanupAllowance(); // a few more writes and restarts despite the full disk
           if (isFull() && !isStopped()) {
             leaderTerm.onElected();
           }
@@ -358,6 +355,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     return false;
   }
 
+  /** Runs periodically: refuses writes after a failure, and resumes them when there is space. */
   private void monitor() {
     managers.poll();
     try {
@@ -375,7 +373,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
       if (leaderTerm.leadership().isReady()
           && !disk.isEnough()
           && lowSpace.mayOfferLeadership(System.nanoTime())) {
-        managers.offerLeadership();
+        managers.offerLeadership(); // Another manager may have more space.
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("the journal in {} is still unavailable", config.dir(), e);

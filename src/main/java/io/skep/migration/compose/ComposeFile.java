@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exports services as a file for {@code docker stack deploy}. The networks, volumes, secrets and
- * configs that they use keep their names.
+ * configs that they use keep their names. Declaring one returns its key in the file.
  */
 public final class ComposeFile implements ComposeService.Declarations {
   private final SwarmObjects swarm;
@@ -46,8 +46,7 @@ public final class ComposeFile implements ComposeService.Declarations {
                 ComposeService translated = new ComposeService(service.path("Spec"), this);
                 String key =
                     name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
-                // Drop the alias that equals the service's key, because Docker's client adds it
-                // again.
+                // Docker's client adds the service's key as an alias again.
                 translated
                     .json()
                     .path("networks")
@@ -148,7 +147,7 @@ public final class ComposeFile implements ComposeService.Declarations {
         mount.path("VolumeOptions"),
         document.withObjectProperty("volumes").withObjectProperty(key(name)).put("name", name),
         "Labels=labels",
-        "DriverConfig/Name=driver",
+        "DriverConfig/Name=driver", // from the API's path to Compose's key
         "DriverConfig/Options=driver_opts");
     return key(name);
   }

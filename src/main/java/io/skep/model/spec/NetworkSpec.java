@@ -49,11 +49,11 @@ public record NetworkSpec(
   /** The swarm label that encrypts new overlay networks unless their options say otherwise. */
   public static final String ENCRYPTED_LABEL = "io.skep.network.encrypted";
 
-  /** The driver option that encrypts a network, with the value that the swarm label gives it. */
+  /** The driver option that {@link #ENCRYPTED_LABEL} adds to a network to encrypt it. */
   public static final Map.Entry<String, String> ENCRYPTED_BY_DEFAULT =
       Map.entry("encrypted", "default");
 
-  /** Returns this network as a swarm with {@link #ENCRYPTED_LABEL} creates it. */
+  /** Adds {@link #ENCRYPTED_BY_DEFAULT} to an overlay, unless it already has that option. */
   public NetworkSpec encryptedByDefault() {
     Map<String, String> all = new TreeMap<>(Immutable.sortedOrEmpty(options));
     all.putIfAbsent(ENCRYPTED_BY_DEFAULT.getKey(), ENCRYPTED_BY_DEFAULT.getValue());
@@ -89,10 +89,7 @@ public record NetworkSpec(
         .toList();
   }
 
-  /**
-   * A pool of addresses: a CIDR subnet, optionally the part of it to allocate from, and reserved
-   * (auxiliary) addresses by name.
-   */
+  /** An address pool: a CIDR subnet, the part to allocate from, and reserved addresses by name. */
   @DockerJson
   public record IpamPool(
       @Nullable String subnet,

@@ -77,7 +77,7 @@ public record ServiceSpec(
     return mode != null && (mode.replicatedJob() != null || mode.globalJob() != null);
   }
 
-  /** Whether the service or job has one slot on each node. */
+  /** Whether the service or job runs one task on each node. */
   @JsonIgnore
   public boolean isGlobal() {
     return mode != null && (mode.global() != null || mode.globalJob() != null);
@@ -109,7 +109,6 @@ public record ServiceSpec(
     return withContainer(container -> container.mapSecretsAndConfigs(mapSecret, mapConfig));
   }
 
-  /** Changes the container spec, if there is one. */
   public ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return taskTemplate == null ? this : withTaskTemplate(taskTemplate.withContainer(change));
   }

@@ -82,12 +82,10 @@ public record TaskSpec(
         next);
   }
 
-  /** Returns the image; empty if there is none. */
   public String image() {
     return containerSpec == null ? "" : Objects.requireNonNullElse(containerSpec.image(), "");
   }
 
-  /** Returns this spec with its container changed; one without a container stays as it is. */
   public TaskSpec withContainer(UnaryOperator<ContainerSpec> change) {
     return new TaskSpec(
         containerSpec == null ? null : change.apply(containerSpec),

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Plans the restore of the volumes of a slot (one replica of a service) from a backup. A one-off
  * task of the backup job fills new volumes under other names, and the slot switches to them only
  * after that task has completed. So the slot never starts on an empty or half-filled volume, even
- * if the restore is interrupted.
+ * if the restore is interrupted. A {@link VolumeRecord} describes one copy of a local volume on a
+ * host. Its users are the slots that mount it; a slot's current copy is the one with its data.
  */
 public record BackupRestore(LocalData data, Service service) {
   public sealed interface Outcome {}
@@ -75,8 +76,8 @@ public record BackupRestore(LocalData data, Service service) {
   }
 
   /**
-   * Plans the restore. The slot may be null if only one has data. Without a target node, prefers
-   * the slot's own node, and then the one with the fewest tasks.
+   * Plans the restore. The slot may be null if only one has data. Prefers the job that made the
+   * last backup and, without a target node, the slot's own node, then that with the fewest tasks.
    */
   public Outcome plan(@Nullable Long requestedSlot, @Nullable NodeId targetNode) {
     List<Long> slots = slotsWithData(requestedSlot);
@@ -121,6 +122,7 @@ public record BackupRestore(LocalData data, Service service) {
             slotName(slot),
             volumes,
             job,
+            // Job slots count from 0.
             last.map(LastBackup::slot).orElse(job.spec().isGlobal() ? 0 : slot - 1),
             node,
             setsDataAside,
@@ -194,7 +196,7 @@ public record BackupRestore(LocalData data, Service service) {
         node, data.view().node(node).orElseThrow().value(), task.placement())) {
       return "it does not meet the constraints of " + job.name();
     }
-    return planSwitch(slot, node, "planned")
+    return planSwitch(slot, node, "planned") // a trial with a placeholder for the task ID
         .refusal()
         .replaceFirst("^.* cannot return to [^:]*: ", "");
   }
@@ -252,6 +254,7 @@ public record BackupRestore(LocalData data, Service service) {
                 record ->
                     data.usersNeedingData(record).stream()
                         .anyMatch(user -> user.slotName().equals(plan.slot())))
+            // the log index at which it became the current copy
             .mapToLong(VolumeRecord::currentSince)
             .max()
             .orElse(0);

@@ -55,6 +55,7 @@ final class OneOffSpec {
     return new ContainerSpec(
         base.image(),
         labels(base, run),
+        // whether cmd is passed to the entrypoint
         run.withEntrypoint() ? base.command() : run.cmd(),
         run.withEntrypoint() ? run.cmd() : null,
         null, // No hostname, or clients on the networks could resolve that name to this task.
@@ -114,7 +115,7 @@ final class OneOffSpec {
     return List.copyOf(byName.values());
   }
 
-  /** Reserves only devices, because the node may not fit a large service's reservation twice. */
+  /** Reserves only devices (generic resources): the node may not fit a second full reservation. */
   private static @Nullable ResourceRequirements resources(@Nullable ResourceRequirements base) {
     if (base == null || base.reservations() == null) {
       return base;

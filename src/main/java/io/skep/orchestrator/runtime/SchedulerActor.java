@@ -79,7 +79,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
   private final TimerScheduler<Message> timers;
   private final ViewListener listener;
   private final Scheduler scheduler;
-  private final UnreportedReasons reasons;
+  private final UnreportedReasons reasons; // why tasks wait, until stored in their status
   private SwarmView latestView;
 
   /** The log index that the view must reach before the next round. */
@@ -87,7 +87,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
 
   private boolean roundQueued; // A START_ROUND message is in the mailbox.
   private boolean inFlight; // The commands of a round are still being executed.
-  private boolean deadlinePassed;
+  private boolean deadlinePassed; // A task's wait for a particular node has timed out.
 
   private SchedulerActor(
       ActorContext<Message> context,
@@ -169,7 +169,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
       return;
     }
     Instant now = clock.instant();
-    // Ignores clock jumps since the view.
+    // The time by the view's clock, which ignores later jumps of the wall clock.
     Instant viewTime = clock.instant(latestView.clockOffset());
     Placements placements = scheduler.place(viewTime);
     deadlinePassed = false;

@@ -32,7 +32,7 @@ final class ImageLoad implements ImageExchange.Load {
 
   private final SocketChannel socket;
   private final OutputStream out;
-  private final Set<Layer> missing;
+  private final Set<Layer> missing; // the layers that Docker lacks
   private final Map<String, byte[]> documents;
   private final CompletionHandler completion;
   private int pendingPadding;

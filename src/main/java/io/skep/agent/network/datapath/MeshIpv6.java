@@ -58,8 +58,8 @@ final class MeshIpv6 {
 
   /**
    * Returns the nftables rules that keep a host that was not a router from forwarding between its
-   * uplinks. Bridges that were added later belong to containers or virtual machines, and are
-   * exempt.
+   * uplinks (external interfaces). Bridges that were added later belong to containers or virtual
+   * machines, and are exempt. {@code enablesForwarding} is whether the swarm needs forwarding.
    */
   static List<String> transitRules(boolean enablesForwarding) {
     if (!HostIpv6.wasForwardingOff() && (!enablesForwarding || HostIpv6.isForwarding())) {

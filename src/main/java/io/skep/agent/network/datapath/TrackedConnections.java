@@ -45,10 +45,7 @@ public final class TrackedConnections {
 
   private TrackedConnections() {}
 
-  /**
-   * A conntrack entry. {@code server} and {@code serverPort} are the destination after DNAT, and
-   * {@code originalPort} is its port before DNAT.
-   */
+  /** A conntrack entry. The server is the destination after DNAT; the original port is before. */
   public record Connection(
       int protocol,
       InetAddress server,

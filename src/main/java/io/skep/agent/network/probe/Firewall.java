@@ -68,7 +68,7 @@ record Firewall(Kind kind, String tableOrProgram, String rules) {
     List<Firewall> all = new ArrayList<>();
     sections.forEach(
         (source, text) -> {
-          if (!source.contains(" ")) {
+          if (!source.contains(" ")) { // an iptables program, as table names have a space
             all.add(fromIptables(source, text, sections));
           } else if (!isManagedByIptables(source, sections)) {
             all.add(fromNftables(source, text));
@@ -77,7 +77,7 @@ record Firewall(Kind kind, String tableOrProgram, String rules) {
     return all.stream().filter(each -> !each.rules().isBlank()).toList();
   }
 
-  /** Whether this nftables table is fully covered by the output of iptables-nft-save. */
+  /** Whether iptables-nft-save lists this table, whose base chains all have iptables' names. */
   private static boolean isManagedByIptables(String table, Map<String, String> sections) {
     String[] words = table.split(" ", 2);
     return sections
@@ -153,7 +153,7 @@ record Firewall(Kind kind, String tableOrProgram, String rules) {
             .filter(chain -> chain.group(2).equals("filter") && chain.group(3).equals(hook))
             .map(chain -> chain.group(1))
             .toList();
-    // Skips the chain that iptables owns, as iptables rejects it once nft has written to it.
+    // Skips iptables' own chain, because iptables rejects a chain that nft has written to.
     boolean shared = all.size() > 1 && tableOrProgram.matches("ip6? filter");
     return all.stream()
         .filter(name -> !shared || !name.equals(hook.toUpperCase(Locale.ROOT)))

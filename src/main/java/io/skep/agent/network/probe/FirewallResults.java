@@ -62,13 +62,14 @@ record FirewallResults(
     return findings;
   }
 
-  /** Returns the ports that are closed to other nodes, if a command is known to open them. */
+  /** Returns the ports closed to other nodes (the underlay) that a known command would open. */
   List<ClosedPort> closedPorts(FirewallCommands commands) {
     return blocked.stream()
         .filter(probe -> probe.kind() == TrafficKind.UNDERLAY)
         .map(
             probe ->
                 new ClosedPort(
+                    // the other node, and the port it sends to
                     new Sender(probe.from().address(), probe.to().port()),
                     command(commands, List.of(probe))))
         .filter(port -> !port.command().isEmpty())

@@ -25,7 +25,7 @@ import java.util.function.Function;
 /**
  * Everything needed to serve DNS on this node. The Skep daemon stores it as JSON for the {@link
  * StandIn}, the process that answers while the daemon is down. A container's {@code resolver} is
- * the address of this node's DNS server in its settings; {@code resolved} says whether it uses one.
+ * the address it has for this node's DNS server; {@code resolved} is whether it uses that server.
  *
  * @param swarm the part of the swarm's state that concerns this node's networks
  * @param addresses the host's addresses at which the name server listens

@@ -52,8 +52,8 @@ public final class DraftPermissions {
   public static Map<Action, String> of(Draft draft, ReferenceResolver references) {
     DraftPermissions all = new DraftPermissions(draft.view());
     StackChanges changes = draft.changes();
-    // Check the secrets and configs whose content was compared first, because the other checks
-    // would reveal whether guessed content is right.
+    // First the secrets and configs whose stored content was compared with the stack's, because the
+    // other checks would reveal whether guessed content is right.
     draft.comparedObjects().forEach(object -> all.addExisting(Verb.USE, object));
     changes.networks().forEach(each -> all.addNetwork(Verb.CREATE, each.spec(), each.object()));
     changes.payloads().forEach(all::addPayload);
@@ -114,12 +114,12 @@ public final class DraftPermissions {
     add(Verb.CREATE, Kind.CLUSTER_VOLUME, spec.labels(), spec.name());
     add(RequiredVolumeActions.toCreate(spec, references), spec.name());
     add(
-        RequiredVolumeActions.toCreateAlongside(
+        RequiredVolumeActions.toCreateAlongside( // for services that would mount it, and its group
             spec,
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::holdsItsName) // those that Docker's API shows
+                .filter(Volume::holdsItsName) // not yet removed
                 .map(Volume::spec)),
         spec.name());
   }
@@ -134,15 +134,15 @@ public final class DraftPermissions {
         };
     Stream.concat(view.service(step.id()).map(each -> each.value().spec()).stream(), step.specs())
         .forEach(spec -> add(verb, Kind.SERVICE, spec.labels(), step.name()));
-    Version from = step.from();
-    Version to = step.to();
+    Version from = step.from(); // null for a new service
+    Version to = step.to(); // null if the service is removed or unchanged
     if (to == null) {
       return;
     }
     add(
         RequiredActions.toDeploy(from == null ? null : from.spec(), to.spec(), references),
         step.name());
-    Version fallback = step.fallback();
+    Version fallback = step.fallback(); // a rollback's target, if that is not "from"
     if (fallback != null) {
       add(verb, Kind.SERVICE, fallback.spec().labels(), step.name());
       add(RequiredActions.toDeploy(to.spec(), fallback.spec(), references), step.name());

@@ -113,7 +113,7 @@ public record SecondWriterCheck(
         : ExclusiveResources.acquiredStorage(step).stream().filter(written::contains).toList();
   }
 
-  /** Returns the local volumes, except templates that give each service its own by name. */
+  /** Returns the writable local volumes, except those whose name template has the service. */
   private static List<String> localVolumes(ServiceSpec spec) {
     return LocalVolumes.writable(DeclaredSpec.taskTemplate(spec)).stream()
         .filter(volume -> !volume.contains(".Service."))
