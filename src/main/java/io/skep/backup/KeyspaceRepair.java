@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Finds and repairs lost events in the Cassandra keyspace of a manager's swarm. */
+/** Finds and repairs lost events in the Cassandra keyspace that holds a swarm's event log. */
 public final class KeyspaceRepair implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
@@ -64,7 +64,6 @@ public final class KeyspaceRepair implements AutoCloseable {
         config, swarm.cipher(), JournalLocation.journalDir(swarm.swarmDir()));
   }
 
-  /** Finds missing events, and changes nothing. */
   public JournalRepair.Findings check() throws IOException {
     return keyspace.check();
   }
@@ -74,9 +73,7 @@ public final class KeyspaceRepair implements AutoCloseable {
     return keyspace.refill(null);
   }
 
-  /**
-   * Like {@link #restoreMissing()}, but also uses a backup file. Throws unless it is of this swarm.
-   */
+  /** Like {@link #restoreMissing()}, but also reads a backup, which must be of this swarm. */
   public long restoreMissing(Path file, String backupKeys) throws IOException {
     Backup backup = new Backup(file, backupKeys);
     // Only a backup of this swarm can decrypt (open) what its key has encrypted (sealed).
@@ -98,17 +95,14 @@ public final class KeyspaceRepair implements AutoCloseable {
   }
 
   /**
-   * Accepts the loss of the newest events, so that the swarm can continue without them.
-   *
-   * @return the paths to which this manager's copy of the newest events and its Merkle tree were
-   *     moved
-   * @throws StartupException if the daemon is running, or if another manager is running and may
-   *     still have the events
+   * Accepts the loss of the newest events, so that the swarm can continue without them. Returns the
+   * paths to which this manager's copy of those events and its Merkle tree were moved. Throws
+   * {@link StartupException} if the daemon runs, or another manager, which may have the events.
    */
   public List<Path> acceptLoss(JournalRepair.Findings findings, Instant now, Principal user)
       throws IOException {
     try (DataDirectory _ = DataDirectory.lock(dataDir)) {
-      if (!findings.replaced()) { // Otherwise a later leader has reused the lost indexes.
+      if (!findings.replaced()) { // replaced: a later leader has reused the lost indexes
         requireOthersStopped();
       }
       List<Path> movedAside = new ArrayList<>();
@@ -158,18 +152,20 @@ public final class KeyspaceRepair implements AutoCloseable {
   }
 
   /**
-   * Returns the events that start a new branch of the log after {@code lastSharedIndex}. The branch
-   * gives later events new IDs, because they reuse the indexes of the lost events.
+   * Returns the events that record that the log diverges (a new "branch") after {@code
+   * lastSharedIndex}. Later events get new IDs, because they reuse the indexes of the lost ones.
    */
   private List<CopiedEvent> branchEvents(EventSource log, long lastSharedIndex, Meta meta) {
     PastSwarm past = PastSwarm.at(log.lastIndex(), log, swarm.cipher());
     OfflineCommands commands =
         new OfflineCommands(
+            // the swarm's correction for clock jumps
             past.lastEvent(), past.sequenceNumbers(), swarm.cipher(), past.withClockOffset(meta));
     commands.execute(
         EntityKind.SWARM.persistenceId("swarm"),
         new ClusterDecider(),
         past.cluster(),
+        // false: the old branch does not run on as a separate swarm
         new StartBranch(new Branch(ids.next(), lastSharedIndex, false)));
     return commands.events();
   }

@@ -118,10 +118,9 @@ public record RootCa(String certificate, String key, TlsInfo tlsInfo) {
 
   /**
    * Cross-signs a root with another one, so that nodes that only trust the issuer accept
-   * certificates signed by the subject. Does not need the subject's key.
-   *
-   * @return PEM of an intermediate certificate, valid as long as the subject is, so that a root
-   *     which has expired, or was created under a wrong clock, can still be replaced
+   * certificates signed by the subject. Does not need the subject's key. Returns the PEM of an
+   * intermediate certificate that is valid as long as the subject is, so that a root which has
+   * expired, or was created under a wrong clock, can still be replaced.
    */
   public static String crossSign(
       String subject, String issuer, String issuerKey, SecureRandom random) {

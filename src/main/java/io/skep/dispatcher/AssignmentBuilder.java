@@ -50,9 +50,7 @@ final class AssignmentBuilder {
     this.dependencies = new AssignedDependencies(decrypter);
   }
 
-  /**
-   * Returns the node's assignments; those in {@code needPayloads} always get secrets and configs.
-   */
+  /** Returns the node's assignments; {@code needPayloads} always get secrets and configs. */
   List<AssignedTask> all(SwarmView view, NodeId node, List<TaskId> needPayloads) {
     Set<TaskId> forced = Set.copyOf(needPayloads);
     List<AssignedTask> tasks = new ArrayList<>();
@@ -67,7 +65,6 @@ final class AssignmentBuilder {
     return of(view, id, false);
   }
 
-  /** Like {@link #of(SwarmView, TaskId)}, but can force secrets and configs to be included. */
   Optional<AssignedTask> of(SwarmView view, TaskId id, boolean forcePayloads) {
     Versioned<Task> entry = view.tasks().get(id);
     if (entry == null) {
@@ -84,23 +81,24 @@ final class AssignmentBuilder {
             id,
             task.serviceId(),
             task.serviceName(),
+            // Adds the anonymous volumes that an earlier service of this name took over.
             new LocalData(view).retainedVolumes().labelsWithAdoptedVolumes(task),
             task.slot(),
             node,
-            networks.withEngineNetworks(
+            networks.withEngineNetworks( // only networks that the Docker Engine has itself
                 withDefaultLogDriver(
+                    // changes only backup jobs
                     new VolumeBackups(new LocalData(view)).specWithBackupEnv(task, node),
                     view.cluster())),
             truncatePorts(task.endpoint()),
             task.resources(),
             task.desired(),
             task.status(),
-            entry.desiredIndex(), // The event that last changed the desired state.
+            entry.desiredIndex(), // the event that last changed the desired state
             registryAuth(view, task),
             dependencies.of(view, task, node, networks, forcePayloads)));
   }
 
-  /** Returns the task's node; empty if the task has none yet, or was removed. */
   static Optional<NodeId> node(SwarmView view, TaskId id) {
     Versioned<Task> entry = view.tasks().get(id);
     return entry == null ? Optional.empty() : Optional.ofNullable(nodeOf(entry.value()));
@@ -108,8 +106,8 @@ final class AssignmentBuilder {
 
   /**
    * Truncates the list of routing mesh ports, because twenty tasks with 10,000 ports each would not
-   * fit into a frame. The node gets the full list once, with the service. For a task, it only needs
-   * to know that there are such ports, and some on which to expect a server.
+   * fit into one message. The node gets the full list once, with the service. For a task, it only
+   * needs to know that mesh ports exist, and a few on which the task should be listening.
    */
   static @Nullable EndpointSpec truncatePorts(@Nullable EndpointSpec endpoint) {
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();

@@ -80,7 +80,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   private static final Duration REPAIR_EVENT_INTERVAL = Duration.ofMinutes(5);
 
-  /** The batching delay for events is this times (factor by which heartbeats are slowed - 1). */
+  /** Large swarms slow heartbeats by a factor N, and batch events for N - 1 times this delay. */
   private static final Duration BATCH_DELAY = Duration.ofMillis(30);
 
   enum Tick implements DispatcherMessage {
@@ -110,13 +110,13 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final TimerScheduler<DispatcherMessage> timers;
   private final Backlog backlog;
   private final List<Reports> pendingReports = new ArrayList<>();
-  private final AgentSessions agentSessions;
-  private final DriverSecrets driverSecrets;
+  private final AgentSessions agentSessions; // delays a stop until traffic has left the task
+  private final DriverSecrets driverSecrets; // values from secret driver plugins
   private final NodeMonitor nodes;
-  private final Supplier<Set<NodeId>> unreachable;
-  private final HostProbe hosts;
-  private final SilentNodeProber silentNodeProber;
-  private final EndedContainers endedContainers;
+  private final Supplier<Set<NodeId>> unreachable; // according to gossip
+  private final HostProbe hosts; // tells a dead host from a dead Skep daemon
+  private final SilentNodeProber silentNodeProber; // for nodes without heartbeats
+  private final EndedContainers endedContainers; // ended on nodes that cannot report it
   private final LongSupplier nanos;
   private final NodeClocks clocks;
   private SwarmView view;
@@ -262,6 +262,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> describe(Describe describe) {
     NodeDescription before =
         view.node(describe.node()).map(node -> node.value().description()).orElse(null);
+    // The reason is logged as the cause of the event.
     String reason = describe.description().differsOnlyInRoutes(before) ? "routes" : "describe";
     nodes.onDescribed(describe.node(), reason, describe.description());
     return onSignOfLife(describe.node());
@@ -315,7 +316,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  private Behavior<DispatcherMessage> leaving(Leaving leaving) {
+  private Behavior<DispatcherMessage> leaving(Leaving leaving) { // still stopping its tasks
     if (agentSessions.isOpen(leaving.node())) {
       nodes.onLeaving(leaving.node());
     }
@@ -330,7 +331,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  private Behavior<DispatcherMessage> stopping(Stopping stopping) {
+  private Behavior<DispatcherMessage> stopping(Stopping stopping) { // its daemon will be back
     if (agentSessions.isOpen(stopping.node())) {
       nodes.onStopping(view, stopping.node());
     }
@@ -339,7 +340,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   /**
    * Checks which nodes are down. A node whose host answers a probe gets a grace period only if it
-   * has no session: with a session but no heartbeats, more than the Skep daemon has failed.
+   * has no session: a session without heartbeats means that more than the Skep daemon has failed.
    */
   private Behavior<DispatcherMessage> checkNodes() {
     agentSessions.sendDelayedStops(view, monotonicNow());
@@ -355,6 +356,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     absent.addAll(hosts.nodesWithoutDaemon(agentSessions::isOpen));
     nodes.check(
         view,
+        // The three tests: the host answers; only its daemon is gone; it has rebooted.
         new LifeSigns(
             absent,
             hostIsIntact,
@@ -365,7 +367,6 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     return this;
   }
 
-  /** Returns a monotonic time for timeouts, which wall clock changes do not affect. */
   private Instant monotonicNow() {
     return Instant.EPOCH.plusNanos(nanos.getAsLong());
   }
@@ -410,7 +411,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     agentSessions.sendDelayedStops(view, monotonicNow());
     batch.events().forEach(nodes::onEvent);
     endedContainers.track(view, batch.events(), nanos.getAsLong());
-    OverlapWarnings.log(before, view, batch.events());
+    OverlapWarnings.log(before, view, batch.events()); // subnets that overlap a host's routes
   }
 
   /** Queues the reports. In a large swarm, those of many nodes share one Raft log entry. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SecretRequests {
   private SecretRequests() {}
 
-  /** A secret with a driver. Its persistence ID has the form {@code secret|ID}. */
+  /** A secret with a driver. Its persistence ID, the key in the event log, is {@code secret|ID}. */
   record DriverSecret(String persistenceId, PayloadSpec spec) {
     String driver() {
       return Objects.requireNonNullElse(name(spec.driver()), "");
@@ -42,7 +42,7 @@ final class SecretRequests {
       return "secret %s: driver %s %s".formatted(spec.name(), driver(), problem);
     }
 
-    private static @Nullable String name(@Nullable LogDriver driver) {
+    private static @Nullable String name(@Nullable LogDriver driver) { // any driver has this type
       return driver == null ? null : driver.name();
     }
   }
@@ -71,8 +71,8 @@ final class SecretRequests {
   /**
    * Returns the request for a secret. A new version that {@code skep deploy} created uses the name
    * of the original secret, and a {@code skep run} task uses the service that it was run from,
-   * because the provider knows only those names. The stored task has ports that the assignment may
-   * omit.
+   * because the driver knows only those names. {@code storedTask} has all ports; {@code task}, the
+   * copy for the node, may omit some.
    */
   static SecretRequest of(DriverSecret secret, AssignedTask task, Task storedTask) {
     ContainerSpec container = Objects.requireNonNull(task.spec().containerSpec());

@@ -105,7 +105,7 @@ public final class ComposeEventTracker {
             slot.tasks().stream().allMatch(it -> it.task().state().isTerminal())
                 && (service.isStopped()
                     || !Restarts.willReplace(view, slot.slot(), slot.current().id(), now));
-        // Includes the last known run, because a task may be reaped before its successor starts.
+        // Includes the last known run, because a task may be deleted before its successor starts.
         Stream.concat(
                 slot.tasks().reversed().stream()
                     .filter(it -> it.task().hasStarted() && it.task().status().hasContainerId()),

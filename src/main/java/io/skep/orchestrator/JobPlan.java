@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans a job, whose tasks run to completion. Each update starts a new iteration, and removes the
- * tasks of older ones. If a task has failed and may not restart, its slot stays empty. Each command
- * cites the log index of the event that caused it.
+ * tasks of older ones. If a task has failed and may not restart, its slot stays empty. A task is
+ * "wanted" until it is told to stop. Each command cites the log index of its causing event.
  *
  * <p>The older iterations of a scheduled job are its earlier runs. Their tasks are only stopped and
  * left to the {@link TaskReaper}, and a new run waits for them to stop.
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 final class JobPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
-  private boolean mustWait;
+  private boolean mustWait; // no new tasks may start
 
   JobPlan(ServiceContext service) {
     this.service = service;
     this.restartSupervisor = new RestartSupervisor(service);
-    this.mustWait = service.service().runsNoTasks();
+    this.mustWait = service.service().runsNoTasks(); // e.g. stopped, or not yet due
   }
 
   /** Plans a replicated job; returns whether this iteration may begin. */
@@ -80,7 +80,7 @@ final class JobPlan {
       if (node != null && isFilled(slot)) {
         filledNodes.add(node);
       }
-      if (service.mustVacate(node) || service.isDrained(node)) {
+      if (service.mustVacate(node) || service.isDrained(node)) { // vacate: e.g. down or removed
         long causeIndex =
             node == null ? service.desiredStateIndex() : service.vacateCauseIndex(node);
         slot.tasks().stream()
@@ -101,6 +101,7 @@ final class JobPlan {
               && node.value().isReady()
               && isEligible(id, node.value())
               && sickNodes.blockingCondition(node.value(), service.service().spec()).isEmpty()) {
+            // global tasks have slot 0
             service.createAndStart(0, id, Math.max(service.desiredStateIndex(), node.index()));
           }
         });

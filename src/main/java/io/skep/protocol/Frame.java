@@ -132,24 +132,23 @@ public sealed interface Frame {
     }
   }
 
-  /** From the agent: task reports, repeated until {@link Stored} confirms them. */
+  /** From the agent: task statuses, repeated until {@link Stored} confirms the batch. */
   record Reports(long batch, List<TaskReport> reports) implements Frame {
     public Reports {
       reports = List.copyOf(reports);
     }
   }
 
-  /**
-   * From the agent: it leaves the swarm. If still stopping its tasks, it sends this again later.
-   */
+  /** From the agent: it leaves the swarm. Sent again later if it is still stopping its tasks. */
   record Leave(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopping) implements Frame {}
 
   /** From the agent: its Skep daemon stops and will come back; the tasks keep running. */
   record Stop() implements Frame {}
 
   /**
-   * From the manager: a part of the node's assigned tasks; see {@link AgentMessage.Assignments}.
-   * {@code more} says that further parts follow, {@code complete} that all tasks are included.
+   * From the manager: a part of the node's new or changed tasks. {@code more} says that further
+   * parts follow, {@code complete} that all tasks are included. The Raft term and the generation, a
+   * counter, identify outdated messages; {@code position} is the end of the leader's event log.
    */
   record Assign(
       long term,
@@ -169,7 +168,7 @@ public sealed interface Frame {
   /** From the manager: a part of a {@link NetworkUpdate}. */
   record Networks(NetworkUpdate update) implements Frame {}
 
-  /** From the agent: it has applied this version, and restored the settings in repairs. */
+  /** From the agent: it has applied this update. {@code repairs}: network settings it restored. */
   record NetworksApplied(
       long version, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> repairs)
       implements Frame {
@@ -234,8 +233,8 @@ public sealed interface Frame {
   }
 
   /**
-   * From the leader: this node belongs to a gossip group ("cell") without the managers, and must
-   * send {@link Neighbours} from now on.
+   * From the leader: this node belongs to a gossip group ("cell", in which nodes detect each
+   * other's failures) without the managers, and must send {@link Neighbours} from now on.
    *
    * @param number the cell's number, from 1
    * @param seed the gossip address to join, host:port; null until a member has reported its own
@@ -269,12 +268,10 @@ public sealed interface Frame {
     }
   }
 
-  /**
-   * A node, with its hostname, whose clock is this many seconds ahead of most; behind if negative.
-   */
+  /** A node and its hostname; its clock is this far ahead of most nodes', or behind if negative. */
   record Clock(NodeId node, String name, long seconds) {}
 
-  /** From the manager: send this task's log to the control port, optionally compressed. */
+  /** From the manager: stream this task's log to the manager's control port. */
   record Logs(
       String id,
       TaskId task,

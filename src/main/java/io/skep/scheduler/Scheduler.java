@@ -40,12 +40,12 @@ public final class Scheduler {
   private final Map<TaskId, Claim> claims = new HashMap<>();
   private final PendingTasks pending = new PendingTasks();
   private final RecentFailures failures = new RecentFailures();
-  private final SlotIndex slots = new SlotIndex();
+  private final SlotIndex slots = new SlotIndex(); // finds the tasks of one replica
 
   /** Ended tasks that still hold their resources, and whose failure is already counted. */
   private final Set<TaskId> endedWithClaim = new HashSet<>();
 
-  private Instant leaderSince;
+  private Instant leaderSince; // when this leader began to schedule
   private SwarmView currentView;
   private BlockedNodes blockedNodes; // Nodes with a problem, such as a full disk.
 
@@ -78,7 +78,6 @@ public final class Scheduler {
     return scheduler;
   }
 
-  /** Updates the model with these events, given the view that results from them. */
   public void applyEvents(SwarmView view, List<LoggedEvent> events) {
     setView(view);
     for (LoggedEvent event : events) {
@@ -89,11 +88,11 @@ public final class Scheduler {
           pending.serviceChanged(new ServiceId(event.id()));
           slots.forget(new ServiceId(event.id()));
           if (!view.shared().volumes().all().isEmpty()) {
-            // The service's slots may have released their volumes of a volume group.
+            // The service's replicas may have released the cluster volumes they had from a group.
             pending.capacityChanged();
           }
         }
-        // MOVE and DATA are about local volumes.
+        // Each may free a task: VOLUME is about cluster volumes, MOVE and DATA about local ones.
         case SWARM, VOLUME, MOVE, DATA -> pending.capacityChanged();
         default -> {}
       }
@@ -162,6 +161,7 @@ public final class Scheduler {
   private void recordFailure(Task task) {
     boolean counts =
         switch (task.outcome()) {
+          // WITHDRAWN: ended before its start, for a problem of its node.
           case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN -> true;
           case NOT_ENDED, COMPLETED, VOLUME_LOST, NODE_LOST, STOPPED -> false;
         };
@@ -185,6 +185,7 @@ public final class Scheduler {
   }
 
   private void setPending(TaskId id, @Nullable Versioned<Task> entry) {
+    // not told to stop
     if (entry != null && entry.value().state() == TaskState.PENDING && entry.value().isWanted()) {
       pending.put(id, entry);
     } else {
@@ -227,7 +228,7 @@ public final class Scheduler {
 
   /**
    * Orders healthy nodes first, then as Swarm does: nodes without repeated failures, then those
-   * with the fewest tasks of the service, then those with the fewest tasks.
+   * with the fewest tasks of the service, then the preferred one and those with the fewest tasks.
    */
   Comparator<NodeInfo> rank(TaskGroup group, @Nullable NodeId preferred, Instant now) {
     ConditionFilter conditions = ConditionFilter.of(group);
@@ -247,7 +248,7 @@ public final class Scheduler {
     return new Verdicts(nodes.values(), group, failures, now).inOrder(rank(group, preferred, now));
   }
 
-  /** Returns the verdicts for one task, with an extra check if its data tie it to a node. */
+  /** Like the other {@code explain}, with an extra check if local data tie the task to a node. */
   public List<Verdict> explain(Task task, Instant now) {
     DataLocality locality = locality(now);
     NodeId preferred =
@@ -258,18 +259,19 @@ public final class Scheduler {
             VolumeFilter.of(locality.volumes(), task));
     return switch (locality.choose(task).orElse(null)) {
       case DataLocality.GoToData home -> Verdicts.restrictTo(home.node().id(), "volume", verdicts);
+      // for its data's node
       case DataLocality.Wait wait -> Verdicts.restrictTo(wait.node(), "volume", verdicts);
-      case DataLocality.LeaveData leave -> verdicts;
+      case DataLocality.LeaveData leave -> verdicts; // may start without its data
       case null ->
           new PlacementRound(pending, failures, slots, locality)
-              .containerNode(task)
+              .containerNode(task) // the node with a container that the task would reuse
               .map(node -> Verdicts.restrictTo(node.id(), "container", verdicts))
               .orElse(verdicts);
     };
   }
 
   private List<Verdict> withVolumes(List<Verdict> verdicts, VolumeFilter filter) {
-    if (!filter.appliesToGroup()) {
+    if (!filter.appliesToGroup()) { // it mounts no cluster volumes
       return verdicts;
     }
     Function<Verdict, NodeInfo> node = each -> Objects.requireNonNull(nodes.get(each.node()));

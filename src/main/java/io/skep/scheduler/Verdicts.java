@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Builds a {@link Verdict} for each node: whether it can run a group of equal tasks, and its rank.
- * A branch is the set of nodes that share the values of the spread preferences' labels.
+ * A branch is the set of nodes that share the values of the labels in {@code --placement-pref}.
  */
 final class Verdicts {
   private final Collection<NodeInfo> nodes;
@@ -36,6 +36,7 @@ final class Verdicts {
       List<String> path = path(node);
       for (int depth = 1; depth <= path.size(); depth++) {
         tasksByBranch.merge(
+            // 0 on a drained node
             path.subList(0, depth), node.spreadCountOf(group.service()), Integer::sum);
       }
     }

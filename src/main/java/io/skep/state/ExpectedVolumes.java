@@ -28,15 +28,16 @@ import org.pcollections.HashTreePSet;
 /**
  * Builds the {@link ExpectedVolume}s that the leader sends to a node, from the swarm's records of
  * local volumes. They tell the node which volumes should exist, which ones a prune must spare, and
- * who may write to them.
+ * who may write to them. A <i>program</i> is a container's image and command.
  *
- * <p>A volume's <i>user</i> is a service slot that has mounted it. The slot's <i>current copy</i>
- * is the volume on the node where the slot belongs (its <i>home</i>); those on other nodes are old
+ * <p>A volume's <i>user</i> is a service slot (replica) that has mounted it. The slot's <i>current
+ * copy</i> is the volume on the node where the slot belongs (its <i>home</i>); the others are old
  * copies. A <i>move</i> transfers volumes to another node, and <i>claims</i> those it will change.
  */
 public record ExpectedVolumes(LocalData data) {
   /** Returns a task's volumes, even unrecorded ones, as those too must have a single writer. */
   public List<ExpectedVolume> of(Task task, NodeId node) {
+    // Lists the volumes that the spec writes to; a volume's record, if any, replaces its entry.
     Stream<String> usedNames =
         data
             .view()
@@ -65,13 +66,13 @@ public record ExpectedVolumes(LocalData data) {
         .forEach(
             record -> all.put(record.name(), protectForRemovedService(of(record, node), task)));
     new VolumeBackups(data)
-        .sourceOnOtherNode(task)
+        .sourceOnOtherNode(task) // a backup job's volume, if it is elsewhere
         .flatMap(this::forOtherNode)
         .ifPresent(volume -> all.put(volume.name(), volume));
     return all.values().stream().limit(ExpectedVolume.MAX_PER_NODE).toList();
   }
 
-  /** A task of a removed service still needs its volume, or it could fill an empty one. */
+  /** Names the task's service even if removed, or the task could start on an empty volume. */
   private ExpectedVolume protectForRemovedService(ExpectedVolume volume, Task task) {
     ContainerSpec container = task.spec().containerSpec();
     return container == null
@@ -134,7 +135,7 @@ public record ExpectedVolumes(LocalData data) {
 
   /**
    * Returns the entry for a node without the current copy, so that a script there does not mistake
-   * an empty volume of the same name for it. Empty if no service needs the copy.
+   * an empty volume of the same name for it. Empty unless the copy has files that are needed.
    */
   public Optional<ExpectedVolume> forOtherNode(VolumeRecord record) {
     List<ExpectedVolume.Service> services =
@@ -155,13 +156,14 @@ public record ExpectedVolumes(LocalData data) {
                 false,
                 false,
                 ExpectedVolume.Sharing.OPEN))
+        // FILLED: has files
         .filter(_ -> !services.isEmpty() && record.state() == CopyState.FILLED);
   }
 
   /** Returns, by node, the volumes without a record there that a prune or a script may affect. */
   public Map<NodeId, List<ExpectedVolume>> unrecorded() {
     Map<NodeId, List<ExpectedVolume>> all = new HashMap<>();
-    data.declaredVolumes()
+    data.declaredVolumes() // named in a label, but not used yet
         .forEach(
             (node, names) ->
                 names.forEach(
@@ -199,13 +201,13 @@ public record ExpectedVolumes(LocalData data) {
     Service service = data.service(user.service()).orElse(null);
     if (service == null
         || DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely
-        || !data.view().hasAdopted(Default.SPARED_VOLUMES)) {
+        || !data.view().hasAdopted(Default.SPARED_VOLUMES)) { // an older swarm must opt in
       return false;
     }
     if (data.isCurrentCopy(record, user)) {
       return data.needsData(user) || LocalData.mounts(service.previousSpec(), user);
     }
-    return user.loss() == SlotUse.Loss.ACCEPTED
+    return user.loss() == SlotUse.Loss.ACCEPTED // an operator let it go on without this copy
         || data.hasUnresolvedLoss(user)
         || (data.needsData(user)
             && data.currentCopy(record, user)
@@ -223,7 +225,7 @@ public record ExpectedVolumes(LocalData data) {
     if (users.stream().anyMatch(DataPolicy::allowsSharing)) {
       return ExpectedVolume.Sharing.OPEN;
     }
-    if (!data.view().hasAdopted(Default.ONE_WRITER)) {
+    if (!data.view().hasAdopted(Default.ONE_WRITER)) { // an older swarm must opt in
       return ExpectedVolume.Sharing.WATCHED;
     }
     return users.stream()

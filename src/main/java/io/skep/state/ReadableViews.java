@@ -71,6 +71,7 @@ public final class ReadableViews {
         .orElse(task.serviceLabels());
   }
 
+  // Filters the objects other than nodes, services and tasks. Event subscriptions are all hidden.
   private static SharedObjects filterShared(SharedObjects all, HistoryVisibility access) {
     SharedObjects filtered =
         all.withSecrets(

@@ -17,15 +17,15 @@ import org.pcollections.PMap;
 
 /**
  * The part of the swarm's state other than nodes, services and tasks: mostly objects that services
- * share. Does not contain removed objects. A {@link SealedPayload} is a secret or config.
+ * share. Has no removed objects. A {@link SealedPayload} is an encrypted secret or config.
  *
  * @param names the IDs of objects by kind and name
  * @param addresses the subnets of networks, and the addresses of services and tasks
  * @param nodeNumbers the small numbers by which the routing mesh identifies nodes
- * @param homes the nodes that hold the local volumes of service slots
+ * @param homes for each replica of a service, the nodes that hold its local volumes
  * @param volumes the cluster (CSI) volumes
  * @param moves the moves of local volumes between nodes
- * @param localVolumes the records of local volumes, including their old copies
+ * @param localVolumes the records of local volumes, including outdated copies on other nodes
  */
 public record SharedObjects(
     PMap<SecretId, Versioned<SealedPayload>> secrets,
@@ -82,7 +82,6 @@ public record SharedObjects(
     };
   }
 
-  /** Returns the secret or config with this id; empty for other kinds. */
   public Optional<SealedPayload> payload(EntityKind kind, String id) {
     return Optional.ofNullable(
             kind == EntityKind.SECRET

@@ -28,15 +28,15 @@ public record SharedContainers(Engine engine) {
 
   private static final Pattern CONTAINER = Pattern.compile("container:([^:,]+)");
 
-  /** Returns the options in the task's labels, provided that the leader has authorized them. */
+  /** Returns the task's sharing options from its labels, if the leader has authorized them. */
   private static Map<ContainerOption, String> declaredOptions(AssignedTask task) {
     return task.dependencies().options() ? ContainerOption.of(task.spec()) : Map.of();
   }
 
   /**
-   * Returns the task's options, with {@code container:NAME} turned into a service reference if that
-   * service's containers on this node have NAME as their {@code container_name} in a Compose file,
-   * and no container that is really called NAME is running.
+   * Returns the task's options. {@code container:NAME} becomes a reference to a service if that
+   * service's containers on this node have NAME as their Compose {@code container_name}, and no
+   * container that is really called NAME is running.
    */
   private Map<ContainerOption, String> options(AssignedTask task) {
     Map<ContainerOption, String> options = new EnumMap<>(ContainerOption.class);
@@ -68,7 +68,6 @@ public record SharedContainers(Engine engine) {
         : Optional.empty();
   }
 
-  /** Whether the task joins a namespace of another container. */
   public static boolean joinsNamespace(AssignedTask task) {
     Map<ContainerOption, String> options = declaredOptions(task);
     return Stream.of(ContainerOption.NETWORK, ContainerOption.PID, ContainerOption.IPC)
@@ -105,7 +104,6 @@ public record SharedContainers(Engine engine) {
     return resolved;
   }
 
-  /** Returns the containers whose volumes the task mounts. */
   List<String> volumesFrom(AssignedTask task) {
     return CONTAINER
         .matcher(resolvedOptions(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
@@ -117,6 +115,7 @@ public record SharedContainers(Engine engine) {
   /** Whether a container whose namespace this one joined has since stopped or restarted. */
   boolean hasLostNamespace(AssignedTask task, ContainerView container) {
     return joinsNamespace(task)
+        // The label lists the IDs of the containers whose namespaces were joined.
         && Stream.of(container.labels().getOrDefault(TaskLabels.NAMESPACES, "").split(",", -1))
             .filter(id -> !id.isEmpty() && !isNamedInSpec(task, id))
             .map(engine::inspect)

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  * @param formerNodes earlier node identities of this host, whose containers are being stopped
  */
 public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNodes) {
-  /** Who owns the blocking container. */
   enum Owner {
     THIS_NODE,
     FORMER_NODE,
@@ -63,7 +62,6 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
 
-  /** Returns the first of these containers that blocks the task. */
   public Optional<Blocker> findBlocker(AssignedTask task, List<ContainerSummary> containers) {
     List<String> volumes =
         Stream.concat(namedVolumes(task).stream(), anonymousVolumes(task, containers))
@@ -83,7 +81,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
 
   /**
    * Whether the container was left by a former node and must be stopped. A container with cluster
-   * volumes keeps running until the leader reclaims those volumes.
+   * (CSI) volumes keeps running until the leader reclaims those volumes.
    */
   boolean isLeftOver(ContainerSummary container) {
     return formerNodes.contains(container.label(TaskLabels.NODE_ID))
@@ -119,6 +117,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
    * service gets a new ID but reuses its volumes.
    */
   private static boolean belongsToSlot(AssignedTask task, ContainerSummary container) {
+    // a global task is named after its node
     String slot = task.slot() == 0 ? container.label(TaskLabels.NODE_ID) : "" + task.slot();
     return container.label(TaskLabels.TASK_NAME).startsWith(task.serviceName() + "." + slot + ".");
   }
@@ -133,7 +132,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
     }
   }
 
-  /** Returns the slot's anonymous volumes, which only the task's own container reveals. */
+  /** Returns the slot's anonymous volumes; their names are read from the task's own container. */
   private static Stream<String> anonymousVolumes(
       AssignedTask task, List<ContainerSummary> containers) {
     return containers.stream()
@@ -143,8 +142,8 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
   }
 
   /**
-   * Whether the task needs something that the slot's previous task holds: a fixed host port or, for
-   * a service with Docker Compose semantics, its addresses and its container.
+   * Whether the task needs something that the slot's previous task holds: a fixed host port or, if
+   * the service behaves as under Docker Compose, that task's IP addresses and container.
    */
   private static boolean needsExclusiveSlot(AssignedTask task) {
     return hasHostPort(task) || ComposeService.hasComposeBehaviour(task.spec());

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Executes, on the receiver, the steps that the sender writes in one pass of a tree copy. No step
- * can reach outside the copy. The pool is a directory of numbered hard links to some of its files.
+ * Executes, on the receiver, the steps that the sender writes in one pass of an rsync-like copy of
+ * a directory tree. No step can reach outside the copy. The pool is a directory of numbered hard
+ * links to some of its files, by which renamed and hard-linked files are reused.
  */
 final class CopyStepExecutor {
   private final DataInputStream in;
@@ -27,7 +28,6 @@ final class CopyStepExecutor {
     this.isFinalPass = isFinalPass;
   }
 
-  /** Executes steps until the sender leaves the root directory. */
   void run(Directory root) throws IOException {
     directories.add(root);
     path.add("");
@@ -50,14 +50,16 @@ final class CopyStepExecutor {
       case ENTER -> enter(current, in.readBoolean());
       case LEAVE -> leave(current, Attributes.read(in), in.readLong());
       case REMOVE -> remove(current);
-      case LINK -> {
+      case LINK -> { // links a file from the pool
         content.checkCanChange(0);
         pool.link(Long.toString(in.readLong()), current, currentName);
       }
+      // adds to the pool
       case POOL -> current.link(currentName, pool, Long.toString(in.readLong()));
       // OPEN starts a regular file, NODE a special one; the boolean says whether it is new.
       case OPEN -> content.receiveFile(current, currentName, in.readBoolean());
       case NODE -> content.receiveSpecialFile(current, currentName, in.readBoolean());
+      // read by receiveFile
       case WRITE, PUNCH, CLOSE -> throw Wire.unexpected(step + " outside a file");
     }
   }
@@ -67,6 +69,7 @@ final class CopyStepExecutor {
       throw Wire.unexpected("more than " + TreeWalk.MAX_DEPTH + " levels of directories");
     }
     if (isNew) {
+      // fails if out of space, or only comparing
       content.checkCanChange(ContentReceiver.INODE_BYTES);
       current.createDirectory(currentName);
     }
@@ -90,6 +93,7 @@ final class CopyStepExecutor {
     }
   }
 
+  // covers metadata only in the final pass
   private long checksum(Directory directory) throws IOException {
     long sum = 0;
     directory.rewind();

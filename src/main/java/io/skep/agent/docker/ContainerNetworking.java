@@ -43,7 +43,7 @@ final class ContainerNetworking {
 
   /**
    * Finds or creates the networks, and adds the first one and the name servers to the create
-   * request. Throws {@link EngineException} (refused) for a network that containers cannot join.
+   * request. Throws {@link EngineException} for a network that containers cannot join.
    */
   List<Attachment> prepare(ContainerRequest request, ObjectNode body) {
     String networkMode = request.options().get(ContainerOption.NETWORK);
@@ -56,7 +56,7 @@ final class ContainerNetworking {
         request.overlays().stream().map(each -> managedNetworks.ensure(each.network())).toList();
     List<Attachment> attachments = new ArrayList<>();
     List<DefaultRoute> routes = new ArrayList<>();
-    for (NetworkAttachment attachment : request.networks()) {
+    for (NetworkAttachment attachment : request.networks()) { // the engine's own, such as "host"
       JsonNode network = find(Objects.requireNonNullElse(attachment.target(), ""));
       String name = EngineNetworks.name(network);
       attachments.add(
@@ -64,13 +64,14 @@ final class ContainerNetworking {
       routes.add(new DefaultRoute(OverlayJson.routeKind(network), 0));
     }
     for (LocalNetwork local :
+        // named in a label
         LocalNetwork.parse(request.options().getOrDefault(ContainerOption.LOCAL_NETWORKS, ""))) {
       JsonNode network = find(local.name());
       String name = EngineNetworks.name(network);
       attachments.add(new Attachment(name, name, endpoint(local, request)));
       routes.add(new DefaultRoute(OverlayJson.routeKind(network), 0));
     }
-    for (NodeNetwork each : request.nodeNetworks()) {
+    for (NodeNetwork each : request.nodeNetworks()) { // swarm networks with node-local scope
       routes.add(new DefaultRoute(OverlayJson.routeKind(managedNetworks.ensure(each)), 0));
       attachments.add(
           new Attachment(each.name(), DEFAULT_MODE, endpoint(each.aliases(), each.driverOpts())));
@@ -80,6 +81,7 @@ final class ContainerNetworking {
         attachments.add(meshAttachment());
       }
     } else {
+      // Make the container query Skep's DNS server on this node first.
       NodeResolver.addTo(body, overlays, request.usesRoutingMesh() || !attachments.isEmpty());
       for (int i = 0; i < overlays.size(); i++) {
         EngineOverlay overlay = overlays.get(i);
@@ -87,13 +89,14 @@ final class ContainerNetworking {
         attachments.add(new Attachment(overlay.name(), DEFAULT_MODE, endpoint));
         routes.add(DefaultRoute.of(overlay));
       }
+      // Join the gateway network for mesh ports, or if it provides the default route.
       if (request.usesRoutingMesh() || DefaultRoute.gatewayPriority(routes).isPresent()) {
         ObjectNode endpoint =
             gateways.endpointOfTask(
                 request.name(),
                 body.path("Hostname").asText(""),
                 "eth" + attachments.size(),
-                request.usesRoutingMesh() ? 1 : 0); // the endpoint's GwPriority
+                request.usesRoutingMesh() ? 1 : 0); // gateway priority
         attachments.add(
             new Attachment(gateways.ensureNetworkFor(request.name()), DEFAULT_MODE, endpoint));
       }
@@ -123,7 +126,7 @@ final class ContainerNetworking {
     return network;
   }
 
-  /** Builds an endpoint. A {@code skep run} task does not get its service's aliases or address. */
+  /** A one-off ({@code skep run}) task does not get its service's aliases or address. */
   private static ObjectNode endpoint(LocalNetwork network, ContainerRequest request) {
     boolean oneOff = request.labels().containsKey(OneOffNames.LABEL);
     ObjectNode endpoint = endpoint(oneOff ? null : network.aliases(), null);

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's entry point for moving local volumes between nodes: executes the leader's requests, and
- * sends and receives the files. Thread-safe.
+ * A node's entry point for moving local volumes between nodes: executes the leader's requests
+ * ("questions"), and sends and receives the files, as described by a "cargo". An "old copy" is a
+ * volume that was set aside under a backup name. Thread-safe.
  */
 public final class VolumeMoves implements Carrier<VolumeCargo> {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeMoves.class);
@@ -42,8 +43,8 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
       "the node is still at work on an earlier step of the move";
 
   private final Engine engine;
-  private final EngineCalls calls;
-  private final ExpectedVolumeStore expectedVolumes;
+  private final EngineCalls calls; // runs engine calls with timeouts
+  private final ExpectedVolumeStore expectedVolumes; // the volumes this node should have
   private final Departures departures; // the sending side
   private final Arrivals arrivals; // the receiving side
   private final Semaphore requestPermits = new Semaphore(MAX_CONCURRENT_REQUESTS);
@@ -67,7 +68,6 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     this.arrivals = new Arrivals(ledger, expectedVolumes.files().movedVolumes());
   }
 
-  /** Returns the state of the volumes on this node that the swarm keeps records of. */
   public ExpectedVolumeStore expectedVolumes() {
     return expectedVolumes;
   }
@@ -106,7 +106,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
         .whenComplete((_, _) -> requestPermits.release());
   }
 
-  /** Protects the services' anonymous volumes from a prune. Does not block, and never fails. */
+  /** Turns anonymous volumes into named ones, which a prune skips. Never blocks or fails. */
   public CompletableFuture<Void> protectFromPrune(List<ExpectedVolume> expected) {
     List<String> names = AdoptedVolumes.anonymousNames(expected);
     return names.isEmpty()
@@ -132,7 +132,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private AgentAnswer execute(AgentQuestion.AboutMove question) {
     try {
       return switch (question) {
-        case SurveyVolumes request -> survey(request); // reports sizes and users
+        case SurveyVolumes request -> survey(request); // reports sizes, and what mounts them
         case AdoptVolumes request -> // gives received copies their real names
             changed(
                 runExclusively(request.move(), request.volumes(), host -> adopt(host, request)));
@@ -162,7 +162,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   }
 
   private static AgentAnswer changed(Map<String, String> backups) {
-    return new AgentAnswer.VolumesChanged("", backups);
+    return new AgentAnswer.VolumesChanged("", backups); // an empty error
   }
 
   private AgentAnswer survey(SurveyVolumes request) throws IOException {
@@ -196,7 +196,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     synchronized (renameLock) {
       names = arrivals.abandon(host, request);
     }
-    new Staging(host, request.move()).delete();
+    new Staging(host, request.move()).delete(); // the directory of the received copies
     return names;
   }
 
@@ -210,6 +210,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
   private Map<String, String> restore(HostVolumes host, RestoreCopy request) throws IOException {
     synchronized (renameLock) {
       Optional<String> backup = host.restore(request.copy(), request.volume(), request.token());
+      // The volume is back, so delete the record that it has moved away.
       expectedVolumes.files().movedVolumes().forget(host.volumesRoot(), request.volume());
       return backup.map(name -> Map.of(request.volume(), name)).orElse(Map.of());
     }

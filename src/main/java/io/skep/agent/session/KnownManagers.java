@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class KnownManagers {
   private final String ownAddress;
   private Frame.Managers current = new Frame.Managers(0, null, null, List.of());
-  private @Nullable String unreachable;
-  private @Nullable String referrer;
+  private @Nullable String unreachable; // the manager that last failed to connect
+  private @Nullable String referrer; // the manager that named the leader
   private Frame.@Nullable Managers doubtfulUpdate;
   private boolean sessionLost;
   private List<String> discovered = List.of(); // further addresses to try
@@ -34,7 +34,7 @@ final class KnownManagers {
     return changed;
   }
 
-  /** Retains the known managers if the sender lists none, as it does before reading its log. */
+  /** Keeps the known managers if the sender lists no others, as before it has read its log. */
   private Frame.Managers withKnownManagers(Frame.Managers received) {
     return received.managers().stream().allMatch(ownAddress::equals)
         ? new Frame.Managers(
@@ -77,7 +77,6 @@ final class KnownManagers {
     discovered = addresses;
   }
 
-  /** Records a manager that responded and named another manager as the leader. */
   void setReferrer(@Nullable String manager) {
     referrer = manager;
   }

@@ -63,7 +63,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   private final ActorRef<AgentMessage> agent;
   private final TimerScheduler<TaskMessage> timers;
   private final Backoff backoff;
-  private final WaitReporter waitReporter;
+  private final WaitReporter waitReporter; // reports what a slow task is waiting for
   private TaskRecord record;
 
   /** The desired state has changed and is not in the store yet. */
@@ -83,7 +83,6 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
   /** The container may have changed since it was last inspected. */
   private boolean needsInspect = true;
 
-  /** A step failed, and its retry is scheduled. */
   private boolean backingOff;
 
   /** The container is no longer desired. Read by steps that are queued for the engine. */
@@ -116,7 +115,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     this.unsaved = origin != Origin.DISK;
     this.confirmed = origin != Origin.DISK;
     this.stateOnDisk = unsaved ? TaskState.NEW : record.state();
-    // earlierContainers() finds the running containers that assigned tasks must wait for.
+    // Tell the tracker of running containers that newly assigned tasks may have to wait for.
     if (confirmed) {
       steps.earlierContainers().onAssigned(record.task());
     }
@@ -164,15 +163,16 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     if (!deleted) {
       steps.earlierContainers().onAssigned(record.task());
       record
+          // those that the managers lost, as after a restore from backup
           .lostReports(message.task())
-          // false: not transient, so it is not delayed
+          // false: not transient, so it is sent at once
           .forEach(report -> agent.tell(new AgentEvent.TaskReported(report, false)));
     }
     if (SecretDriverStatus.failure(message.task()).isPresent()) {
       currentPull.cancel(false);
     }
-    // Retry a start that waited for the values ("payloads") of secret drivers. If secret files are
-    // being restored, an INSPECT signal follows.
+    // Retry a start that waited for secret values ("payloads") from driver plugins. If secret files
+    // are being restored, an INSPECT signal follows.
     needsInspect |=
         SecretDriverStatus.failure(message.task()).isPresent()
             || !message.task().dependencies().payloads().isEmpty();
@@ -198,7 +198,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         return signal == Signal.RUNNING ? this : advanceNow();
       }
       case STARTED -> {
-        // After docker restart, the task's successor waits for this container to stop.
+        // If "docker restart" ended the task, its successor waits for this container to stop.
         Ending ending = record.status().ending(); // what terminated the container
         if (ending != null && ending.hasExternalCause()) {
           return onSignal(Signal.RUNNING);
@@ -254,12 +254,14 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
         case TaskPlan.Start _, TaskPlan.Inspect _
             when stoppingUnhealthy || record.status().isUnhealthy() ->
             stopUnhealthy();
+        // until the managers assign it again
         case TaskPlan.Prepare _, TaskPlan.Start _ when !confirmed -> {}
         case TaskPlan.Prepare _, TaskPlan.Start _ when record.state().isAfter(stateOnDisk) ->
             awaitDisk();
         case TaskPlan.Prepare prepare
             when (needsInspect || !pullFinished) && !record.awaitsCredentials() ->
             prepare(task);
+        // awaitsCredentials, awaitsSecrets: a daemon restart lost them; the managers resend them.
         case TaskPlan.Prepare prepare -> {}
         case TaskPlan.Start start when needsInspect && !record.awaitsSecrets() ->
             runStep(steps.start(task, record.status(), cancelled::get));
@@ -286,7 +288,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     timers.startSingleTimer(Signal.RETRY, Signal.RETRY, backoff.next());
   }
 
-  /** Returns the step that the managers are waiting for; none once the task is deleted or over. */
+  /** Returns the step that the managers are waiting for; Idle once the task is deleted or ended. */
   private TaskPlan awaitedStep() {
     if (deleted || record.state().isTerminal()) {
       return new TaskPlan.Idle();

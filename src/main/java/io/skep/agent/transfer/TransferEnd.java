@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's end of one transfer of an image or volumes (the {@link Cargo}), which a {@link
- * Carrier} sends or receives. Both ends connect to a manager, the relay. Thread-safe.
+ * Carrier} sends or receives. Both ends connect to a manager, the relay, which the request's ticket
+ * names along with the encryption key. Thread-safe.
  */
 final class TransferEnd implements Link {
   private static final Logger LOG = LoggerFactory.getLogger(TransferEnd.class);
@@ -109,7 +110,7 @@ final class TransferEnd implements Link {
     }
   }
 
-  /** Sends a keep-alive. May block for as long as the peer does not read. */
+  /** May block for as long as the peer does not read. */
   void keepAlive() {
     EncryptedStreams open = streams;
     try {
@@ -131,7 +132,7 @@ final class TransferEnd implements Link {
         open == null ? 0 : open.payloadBytesSent(),
         finished,
         error == null ? "" : Objects.requireNonNullElse(error.getMessage(), error.toString()),
-        error != null && PeerConnectionException.isCauseOf(error));
+        error != null && PeerConnectionException.isCauseOf(error)); // whether it is transient
   }
 
   @Override

@@ -22,8 +22,8 @@ import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Reads Swarm's API events from the log. They reach back as far as the log does, whereas Docker
- * Swarm keeps only the last 256.
+ * Reads the swarm's events for {@code docker events} from its event log. They reach back as far as
+ * the log does, whereas Docker Swarm keeps only the last 256.
  *
  * <p>The stream of a client that falls too far behind fails.
  */
@@ -38,7 +38,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
 
   @Override
   public CompletionStage<Void> catchUp() {
-    return ManagerGate.upToDate(lifecycle);
+    return ManagerGate.upToDate(lifecycle); // until all acknowledged changes are visible here
   }
 
   @Override
@@ -90,7 +90,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
       CompletableFuture<Optional<SwarmFollower.Start>> started) {
     SwarmFollower follower = new SwarmFollower(lifecycle, queue);
     done.whenComplete((finished, failure) -> follower.stop());
-    started.complete(follower.start());
+    started.complete(follower.start()); // the log index after which events are queued
     return NotUsed.getInstance();
   }
 
@@ -110,7 +110,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
         .withAttributes(ActorAttributes.dispatcher("pekko.actor.default-blocking-io-dispatcher"));
   }
 
-  /** Derives API events from logged ones, starting at a snapshot of the swarm's state. */
+  /** Replays the log from a state snapshot. A logged event with no API event yields empty. */
   private static Iterator<Optional<SwarmEvent>> events(
       ActiveSwarm swarm, Instant since, long lastIndex) {
     SwarmView start =

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
  * Resolves container names in requests to this node's API socket. Methods block. Only a manager has
  * a view (the swarm's state); a worker asks its Docker Engine.
  *
- * <p>A task's container also answers to its slot's name, and to the name that Compose would give
- * it. A plain (non-task) container of this host with such a name takes precedence, unless it is
- * stopped and a service has replaced it: then the name refers to it only for removal or renaming.
+ * <p>A task's container also answers to its slot's name ({@code web.1}) and to its Compose name. A
+ * plain (non-task) container of this host with such a name takes precedence, unless it is stopped
+ * and a service has replaced it: then the name refers to it only for removal or renaming.
  */
 public final class ContainerNames {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
@@ -44,6 +44,7 @@ public final class ContainerNames {
       return named.filter(
           it -> refersToTask(nameOrId, it.name(), isAmbiguous(view, nameOrId), false));
     }
+    // An ID prefix counts unless the engine resolves it to another local container.
     return TaskContainer.withId(view, nameOrId, engines::isLocal)
         .filter(
             it ->
@@ -137,8 +138,8 @@ public final class ContainerNames {
   }
 
   /**
-   * Returns the ID of a stack's network while the engine still has the replaced Compose project's
-   * bridge of that name. By name, the engine would attach containers to that unused bridge.
+   * Returns the ID of a stack's network if the engine still has a bridge of that name from the
+   * Compose project that the stack replaced. Given the name, the engine would pick that bridge.
    */
   Optional<String> shadowedStackNetwork(String name) {
     return view().stream()

@@ -73,7 +73,7 @@ final class EngineInfoCache {
     return System.nanoTime() - last.pingedAt() >= FACTS_TTL_NANOS;
   }
 
-  /** Refreshes the facts if a response shows that the engine has changed. */
+  /** Refreshes the facts if a response's headers show another engine version. */
   void checkResponse(ResponseHead response) {
     if (!cached.get().facts().matches(response)) {
       invalidate();

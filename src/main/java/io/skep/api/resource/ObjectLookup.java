@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** Finds an object by its id, its full name, or a unique prefix of its id, in this order. */
+/** Finds an object by its ID, full name or unique ID prefix, in this order. */
 public final class ObjectLookup {
   private ObjectLookup() {}
 
@@ -27,7 +27,7 @@ public final class ObjectLookup {
     }
   }
 
-  /** Returns the service; throws {@link ApiException} 404 if none matches, 400 if several do. */
+  /** Like {@link #find}, but tries the indexes first, so that the scan need not match names. */
   public static Found<ServiceId, Service> service(SwarmView view, String nameOrId) {
     return byId(view.services(), ServiceId::new, nameOrId)
         .or(
@@ -44,7 +44,6 @@ public final class ObjectLookup {
                     (id, s) -> false));
   }
 
-  /** Returns the node; throws {@link ApiException} 404 if there is none, 400 if several match. */
   public static Found<NodeId, Node> node(SwarmView view, String nameOrId) {
     return byId(view.nodes(), NodeId::new, nameOrId)
         .orElseGet(
@@ -57,7 +56,6 @@ public final class ObjectLookup {
                     (id, node) -> hostname(node).equals(nameOrId)));
   }
 
-  /** Returns the task; throws {@link ApiException} 404 if there is none, 400 if several match. */
   public static Found<TaskId, Task> task(SwarmView view, String nameOrId) {
     return byId(view.tasks(), TaskId::new, nameOrId)
         .orElseGet(

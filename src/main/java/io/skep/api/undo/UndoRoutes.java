@@ -70,14 +70,14 @@ public record UndoRoutes(ManagerGate gate) {
     StackHistory stackHistory = new StackHistory(history, visibility, view.index());
     Optional<ObjectNode> deploymentPlan =
         new DeploymentUndo(swarm, view, request, stackHistory).plan();
-    if (deploymentPlan.isPresent()) {
+    if (deploymentPlan.isPresent()) { // the query is about a "skep deploy" run
       return deploymentPlan.get();
     }
     List<StackCommand> commands = findStackCommands(request.query(), stackHistory, view);
     NavigableSet<Long> indexes = new TreeSet<>();
     commands.forEach(command -> command.requests().forEach(each -> indexes.add(each.index())));
     for (String id : new TreeSet<>(request.query().all("request"))) {
-      if (id.indexOf(StackCommand.ID_SEPARATOR) < 0) {
+      if (id.indexOf(StackCommand.ID_SEPARATOR) < 0) { // a single request, not a stack command
         List<Long> found =
             findEventIndexes(history, view.index(), id).stream()
                 .filter(
@@ -93,7 +93,7 @@ public record UndoRoutes(ManagerGate gate) {
       }
     }
     if (!indexes.isEmpty()) {
-      HistoryErrors.requireRetained(view, indexes.first() - 1);
+      HistoryErrors.requireRetained(view, indexes.first() - 1); // the state before must be logged
     }
     SwarmView readable = visibility.readableView(view);
     UndoPlan uncheckedPlan =
@@ -107,6 +107,7 @@ public record UndoRoutes(ManagerGate gate) {
             readable,
             SecretMasking.unlessRevealed(request.query().flag("reveal")));
     UndoPlan plan =
+        // Conflicts: a secret the client may not change, or two services on the same storage.
         UndoSecretCheck.withConflicts(
             UndoWriterCheck.withFindings(uncheckedPlan, readable), request.readRights());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -119,7 +120,7 @@ public record UndoRoutes(ManagerGate gate) {
     return json;
   }
 
-  /** Finds the {@code docker stack} commands that the query names by stack or by command ID. */
+  /** Finds the {@code docker stack} commands that the query names by stack or STACK@REQUEST. */
   private static List<StackCommand> findStackCommands(
       Query query, StackHistory stackHistory, SwarmView view) {
     List<StackCommand> commands = new ArrayList<>();

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the requests that create, update or remove cluster volumes. They run on the leader. */
+/** Handles the requests that create, update or remove cluster (CSI) volumes, on the leader. */
 public record VolumeChanges(ManagerGate gate, Idempotency idempotency) {
 
   /** The body of an update request. Only the availability can be changed. */
@@ -61,7 +61,7 @@ public record VolumeChanges(ManagerGate gate, Idempotency idempotency) {
   }
 
   Handler createHandler() {
-    return gate.onLeader(idempotency.oncePerKey(this::create));
+    return gate.onLeader(idempotency.oncePerKey(this::create)); // once per Idempotency-Key header
   }
 
   Handler updateHandler() {
@@ -77,7 +77,7 @@ public record VolumeChanges(ManagerGate gate, Idempotency idempotency) {
   private CompletionStage<ApiResponse> create(ApiRequest request) {
     ActiveSwarm swarm = gate.activeSwarm();
     VolumeSpec sent = DockerMapper.read(request.json(), VolumeSpec.class);
-    return Mutations.runAudited(
+    return Mutations.runAudited( // logs a refusal as an event
         swarm,
         request,
         EntityKind.VOLUME,
@@ -97,7 +97,7 @@ public record VolumeChanges(ManagerGate gate, Idempotency idempotency) {
 
   private static CompletionStage<ApiResponse> update(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
-    long version = Versions.parse(request, "swarm object");
+    long version = Versions.parse(request, "swarm object"); // Docker's words, for errors
     VolumeId id = VolumeLookup.find(swarm.view().current(), nameOrId);
     String availability = requestedAvailability(request).orElse(null);
     if (availability == null) {

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * {@code GET /skep/v1/volumes}: the cluster volumes, with their nodes, services and problems.
- * {@code slots} ("keepers") are the replicas that picked a volume from its group and get it again.
- * An attachment is {@code presumed} if it is only assumed because the log may have lost events.
+ * {@code GET /skep/v1/volumes}: the cluster (CSI) volumes, with their nodes, services and problems.
+ * {@code slots} ("keepers") are the replicas that were given this volume from its group, and keep
+ * it. A {@code presumed} attachment is only assumed, because the event log may have lost events.
  */
 public record VolumeOverview(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
@@ -72,7 +72,6 @@ public record VolumeOverview(ManagerGate gate) {
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 
-  /** Returns, for each volume, the services that mount it and that the client may read. */
   private static Map<VolumeId, Set<ServiceId>> servicesByVolume(SwarmView view, Rights rights) {
     Map<VolumeId, Set<ServiceId>> servicesByVolume = new HashMap<>();
     for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
@@ -128,7 +127,7 @@ public record VolumeOverview(ManagerGate gate) {
             .put("since", attachment.since().toString())
             .put("presumed", attachment.presumed());
     ArrayNode tasks = json.putArray("tasks");
-    for (Grant grant : attachment.grants()) {
+    for (Grant grant : attachment.grants()) { // the tasks that may use the volume there
       tasks
           .addObject()
           .put("id", grant.task().value())

@@ -40,7 +40,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
           directory
               + " is no directory on this manager (expected: the absolute path of one that all managers have mounted)");
     }
-    var _ = publicKeys();
+    var _ = publicKeys(); // fails early if they are unreadable
     Path marker = directory.resolve(MARKER_PREFIX + swarmId);
     if (Files.exists(marker)) {
       return;
@@ -71,12 +71,10 @@ public record ArchiveWriter(Path directory, Path recipients) {
   }
 
   /**
-   * Writes a piece and verifies it, using a throwaway key as an extra recipient. A deposed leader
-   * may still be writing the same piece, so the file gets its final name only once it is verified,
-   * and is never deleted after that.
-   *
-   * @param export supplies the next bytes of the export; empty at its end
-   * @param root the expected Merkle root of the log at the piece's last event
+   * Writes a piece from the chunks that {@code export} supplies, and verifies it against {@code
+   * root}, the log's Merkle root at its last event, using a throwaway key as an extra recipient. A
+   * deposed leader may still be writing the same piece, so the file gets its final name only once
+   * it is verified, and is never deleted after that.
    */
   public void write(
       Piece piece, Supplier<Optional<byte[]>> export, Hash root, ExportVerifier.Progress progress)

@@ -47,11 +47,9 @@ public final class CauseChain {
   }
 
   /**
-   * Returns the chain of causes for a named object.
-   *
-   * @param kind an object kind, "container", "swarm", "refusal", "event" or "any"
-   * @param name any form that {@link ObjectNames} accepts; for an event, its index
-   * @return empty if there is no such object, or if the name is ambiguous
+   * Returns the chain of causes for a named object, newest event first; empty if there is no such
+   * object, or the name is ambiguous. {@code kind} is an object kind, "container", "swarm", "any",
+   * "refusal" (a refused command) or "event". An event's name is its index.
    */
   public List<LoggedEvent> chain(SwarmView view, String kind, String name) {
     try {
@@ -118,8 +116,8 @@ public final class CauseChain {
   }
 
   /**
-   * Extends a chain that ends with a no-op service update back to the last real change. If a task
-   * has failed, only changes of the task spec count.
+   * If the chain's oldest service update only repeated a spec, adds the causes of the update that
+   * introduced that spec. If a task has failed, only the task spec is compared.
    */
   private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
     boolean hasFailedTask =
@@ -150,8 +148,8 @@ public final class CauseChain {
   }
 
   /**
-   * Adds the assignments that placed the task, its slot's tasks or the service's tasks away from
-   * their local volumes. {@link DataHomes} tracks which nodes hold those volumes.
+   * Adds the assignments that placed tasks away from their local volumes (a slot's "move"): for the
+   * task, its slot (replica) or the whole service. "Homes" are the nodes with those volumes.
    */
   private List<LoggedEvent> withRelocations(
       SwarmView view, List<LoggedEvent> chain, boolean ofService) {
@@ -204,7 +202,6 @@ public final class CauseChain {
         .orElse(chain);
   }
 
-  /** Merges chains, the latest event first. */
   private static List<LoggedEvent> merged(Stream<List<LoggedEvent>> chains) {
     Map<Long, LoggedEvent> events = new TreeMap<>(Comparator.reverseOrder());
     chains.flatMap(List::stream).forEach(event -> events.put(event.index(), event));

@@ -19,9 +19,9 @@ import java.util.stream.Gatherer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Rebuilds all revisions of a service, even a removed one, from its events. Swarm keeps two. */
+/** Rebuilds all revisions (specs) of a service from its events; Docker Swarm keeps only two. */
 public final class Revisions {
-  /** A canary rollout is tracked through at most this many later revisions. */
+  /** A rollout with canaries (trial tasks) is tracked through at most this many later revisions. */
   private static final int MAX_ROLLOUT_SPAN = 100;
 
   private long nextNumber;
@@ -32,10 +32,7 @@ public final class Revisions {
   /** The revisions that later events may still amend, oldest first. */
   private final List<Revision> pending = new ArrayList<>();
 
-  /**
-   * Whether the first pending revision started the current rollout. An update that keeps the
-   * existing canaries starts none.
-   */
+  /** Whether the first pending revision started a rollout, instead of keeping old canaries. */
   private boolean ownsRollout;
 
   private Revisions(long first, LongSupplier lastTargetChange) {
@@ -53,7 +50,7 @@ public final class Revisions {
 
   /**
    * Like {@link #of}, for a history that starts with the event of revision {@code first}. The
-   * supplier finds the last earlier revision that changed the rollback target; 0 if archived.
+   * supplier finds the last earlier revision that changed the rollback target; 0 if not in the log.
    */
   static Stream<Revision> from(
       long first, LongSupplier lastTargetChange, Stream<LoggedEvent> history) {
@@ -72,7 +69,7 @@ public final class Revisions {
     if (info == null) {
       return List.of();
     }
-    long number = info.revisionOr(nextNumber);
+    long number = info.revisionOr(nextNumber); // only automatic updates store their number
     boolean keepsCanaries = event instanceof ServiceUpdated it && it.canaries() == CanaryStep.KEEP;
     List<Revision> finished = List.of();
     if (keepsCanaries && ownsRollout && pending.size() <= MAX_ROLLOUT_SPAN) {
@@ -91,7 +88,7 @@ public final class Revisions {
   }
 
   private void amend(Object event) {
-    // A NOTE only records new credentials or declared replicas, and creates no revision.
+    // A NOTE records credentials or the replicas that a user asked for, and creates no revision.
     if (event instanceof ServiceUpdated update && update.minor() == ServiceUpdated.Minor.NOTE) {
       if (!pending.isEmpty()) {
         Revision last = pending.removeLast();
@@ -152,7 +149,7 @@ public final class Revisions {
       @Nullable Sealed registryAuth,
       @Nullable UpdateStatus status) {}
 
-  /** Returns the revision that a rollback restored; null if that revision is archived. */
+  /** Returns the revision that a rollback restored; null if it is no longer in the log. */
   private @Nullable Long rollbackTarget(ServiceRolledBack rollback) {
     Long named = rollback.toRevision();
     if (named != null) {

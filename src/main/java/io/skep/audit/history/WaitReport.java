@@ -20,15 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds to a {@link CauseReport} what tasks are currently waiting for, which no event records. */
+/** Adds to a report of {@code skep why} what tasks are waiting for, which no event records. */
 public final class WaitReport {
   private WaitReport() {}
 
   /**
-   * Returns the report with what its task is waiting for. For a service, also adds a task that does
-   * not stop or that blocks the update, and the last move of the service's volumes.
-   *
-   * @param last the newest event of the report
+   * Returns the report with what its task is waiting for, if the wait is overdue. For a service,
+   * also adds a task that does not stop or that blocks the update, and the last move of its local
+   * volumes to another node. {@code last} is the newest event of the report.
    */
   public static CauseReport addTo(
       CauseReport report,
@@ -36,6 +35,7 @@ public final class WaitReport {
       LoggedEvent last,
       Optional<ServiceId> service,
       Instant now) {
+    // Each step appends to the reason, unless the reason already says the same.
     String reason = report.reason();
     Optional<Task> task =
         last.kind() == EntityKind.TASK
@@ -96,7 +96,7 @@ public final class WaitReport {
     return "";
   }
 
-  /** Whether the slot's volumes are on this host; their "home" is the node that has them. */
+  /** Whether the slot's last used volume has its "home" (its current data) on this host. */
   private static boolean hasDataOn(SwarmView view, MoveSpec.Use use, MoveSpec.Host host) {
     return view
         .shared()
@@ -130,7 +130,7 @@ public final class WaitReport {
     BlockedNodes unhealthyNodes = new BlockedNodes(view);
     return view.tasksOf(id).stream()
         .map(each -> view.task(each).orElseThrow().value())
-        .filter(task -> task.slot() == 0 && task.isRunnable())
+        .filter(task -> task.slot() == 0 && task.isRunnable()) // global tasks that run or may yet
         .filter(task -> task.revision() < service.revision())
         .filter(task -> !task.spec().equals(service.spec().taskTemplate()))
         .flatMap(task -> Stream.ofNullable(task.nodeId()))

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Computes weekly availability statistics of services in one pass over the events of a period.
  * Holds only the current services, tasks and nodes in memory, and the sums.
  *
- * <p>A task counts as running as in {@code docker service ls}: it runs, should do so, and its node
- * is not down. A global service should run on each node that is not down, where it has a task that
- * nobody stopped.
+ * <p>A task counts as running as in {@code docker service ls}: it runs, is "wanted" (its desired
+ * state is to run), and its node is not down. A global service should run on each node that is not
+ * down, where it has a task that nobody stopped.
  */
 public final class ServiceStatistics {
   private final WeeklyTallies weeks;
@@ -47,7 +47,7 @@ public final class ServiceStatistics {
   /**
    * Begins a period.
    *
-   * @param before the view at the period's start, or somewhat earlier
+   * @param before the swarm's state at the period's start, or somewhat earlier
    * @param gaps time ranges that the log does not cover, which do not count
    * @param service the name or ID of the only service to include; empty for all
    * @param visible a service counts only while its spec passes this test of the client's access
@@ -132,7 +132,6 @@ public final class ServiceStatistics {
     }
   }
 
-  /** Ends the period, and returns the results by service and week. */
   public List<ServiceWeek> finish() {
     services.values().forEach(TrackedService::finish);
     return weeks.results();
@@ -187,7 +186,7 @@ public final class ServiceStatistics {
     }
     switch (event) {
       case ServiceEvent.ServiceCreated created -> {}
-      // A NOTE only records new credentials or declared replicas.
+      // A NOTE changes no spec: it records credentials or the replicas that a user asked for.
       case ServiceEvent.ServiceUpdated noted
           when noted.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
       case ServiceEvent.ServiceUpdated updated -> {
@@ -230,7 +229,7 @@ public final class ServiceStatistics {
         task.observe(changed.status());
         failure = task.desired.isWanted() && task.hasFailed();
         if (task.hasCompletedPeriodicRun()) {
-          // A completed run counts as recovery, because periodic tasks may never all run at once.
+          // A scheduled run that completes is a recovery, as such tasks may never all run at once.
           task.service.markRecovered(time);
         }
       }
@@ -277,6 +276,7 @@ public final class ServiceStatistics {
 
   private void recount(TrackedTask task) {
     TrackedNode node = task.node == null ? null : nodes.get(task.node);
+    // whether it counts as running, and as desired
     task.service.setCounts(task, task.computeCounts(node));
   }
 }

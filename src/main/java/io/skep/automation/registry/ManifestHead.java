@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A HEAD request for an image's manifest at the registry {@code base}, with authentication. */
+/** An authenticated HEAD request for an image's manifest at the registry {@code base}. */
 record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin) {
   /** All types that Docker accepts; with fewer, a registry could pick another manifest. */
   private static final String ACCEPT =
@@ -60,7 +60,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin)
 
   private DigestResponse retryWithAuth(HttpResponse<byte[]> refusal)
       throws IOException, InterruptedException {
-    Login login = isAtRegistry(refusal) ? storedLogin : Login.NONE;
+    Login login = isAtRegistry(refusal) ? storedLogin : Login.NONE; // never sent to another host
     List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
     Optional<Challenge> bearer = findChallenge(challenges, "bearer");
     Optional<String> authorization;

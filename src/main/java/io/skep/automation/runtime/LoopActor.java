@@ -34,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor that drives a {@link ControlLoop}: it feeds the loop ticks and the responses ({@code A})
- * to its requests ({@code Q}), and executes the loop's steps. Each request runs on its own virtual
- * thread, so that a slow one delays no other; these threads are interrupted when the actor stops.
+ * An actor that drives a {@link ControlLoop}, such as the autoscaler: feeds it ticks and the
+ * responses ({@code A}) to its requests ({@code Q}), and executes its steps. Each request has its
+ * own virtual thread, so a slow one delays no other; all are interrupted when the actor stops.
  */
 public final class LoopActor<Q, A> {
   private static final Logger LOG = LoggerFactory.getLogger(LoopActor.class);
@@ -54,12 +54,11 @@ public final class LoopActor<Q, A> {
       IdSource ids,
       Consumer<List<AutomationProblem>> problemListener) {}
 
-  /** The actor's messages, all of which it sends to itself. */
   public sealed interface Message {}
 
   private record Tick() implements Message {}
 
-  private record Wake() implements Message {}
+  private record Wake() implements Message {} // starts ticking if the loop is idle
 
   /** Work to run on the actor. Names its target instance, because it may arrive after a restart. */
   private record Callback(LoopActor<?, ?> target, Runnable action) implements Message {}
@@ -87,7 +86,6 @@ public final class LoopActor<Q, A> {
     this.externalCall = externalCall;
   }
 
-  /** Returns the behavior, which creates a new loop at each start. */
   static <Q, A> Behavior<Message> create(
       Dependencies deps, Supplier<ControlLoop<Q, A>> loops, ExternalCall<Q, A> externalCall) {
     return Behaviors.<Message>setup(
@@ -211,7 +209,7 @@ public final class LoopActor<Q, A> {
             .thenAccept(result -> onActor(() -> execute(loop.onExecuted(view(), change, result))));
   }
 
-  private void report(AutomationProblem problem) {
+  private void report(AutomationProblem problem) { // logs it as a refused command
     LOG.warn("{} of service {}: {}", loop.name(), problem.serviceName(), problem.text());
     String id = deps.ids().next();
     var _ =

@@ -64,8 +64,8 @@ public final class WhyCommand implements Callable<Integer> {
         out.println(explanation.toPrettyString());
       } else {
         print(out, explanation);
-        HttpsDomainLines.print(out, apiClient, explanation);
-        TaskOutputLines.print(out, apiClient, explanation);
+        HttpsDomainLines.print(out, apiClient, explanation); // the status of their certificates
+        TaskOutputLines.print(out, apiClient, explanation); // the last output of a failed task
         explanation.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
@@ -76,7 +76,7 @@ public final class WhyCommand implements Callable<Integer> {
 
   private static void print(PrintWriter out, JsonNode explanation) {
     out.println(TimeText.localizeTimes(headline(explanation)));
-    for (JsonNode line : explanation.path("because")) {
+    for (JsonNode line : explanation.path("because")) { // the chain of causes
       String time =
           TimeText.brief(line.path("time").asText(), Instant.now(), ZoneId.systemDefault());
       out.println("  " + time + "  " + TimeText.localizeTimes(line.path("text").asText()));
@@ -116,10 +116,10 @@ public final class WhyCommand implements Callable<Integer> {
         throw NoLeaderHint.addTo(e);
       }
       String message = String.valueOf(e.getMessage());
-      // Keep the daemon's remark that part of the history is no longer retained.
+      // Keep the daemon's closing remark "(what ...)", that old history is no longer retained.
       String retentionRemark =
           message.contains(" (what ") ? message.substring(message.lastIndexOf(" (what ")) : "";
-      String hint =
+      String hint = // The pattern is that of an API request's ID.
           id.matches("[0-9a-z]{8}-[0-9]+")
               ? "; for a request, use 'skep log --request'"
               : NameHints.forServiceOrStack(apiClient, id);

@@ -115,7 +115,7 @@ public final class BackupCommand implements Callable<Integer> {
         throw new CommandFailed(
             "no backup was kept, as its key could not be written to the standard output");
       }
-      if (!stale) {
+      if (!stale) { // stale: the manager reached no leader, so events may be missing
         recordSuccess(api, mounts, target);
         if (keep != null) {
           target.prune(saved, keep);
@@ -156,6 +156,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
+  // Only a REPLACING backup supersedes earlier ones.
   private Kind kind(boolean stale, boolean hasNewKey) {
     if (stale) {
       return Kind.STALE;

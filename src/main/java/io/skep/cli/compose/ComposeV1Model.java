@@ -23,7 +23,7 @@ final class ComposeV1Model {
 
   static ObjectNode toLongSyntax(ObjectNode model, List<String> profiles) throws IOException {
     ObjectNode services = model.withObjectProperty("services");
-    services.removeIf(
+    services.removeIf( // those whose profiles are all inactive
         service ->
             !service.path("profiles").isEmpty()
                 && !profiles.contains("*")
@@ -100,7 +100,7 @@ final class ComposeV1Model {
         .put("source", parts[0])
         .put("target", parts[1]);
     if (text.startsWith("/")) {
-      mount.putObject("bind"); // Later Compose versions then create a missing path.
+      mount.putObject("bind"); // With this key, later Compose versions create the host path.
     }
     for (String option : (parts.length > 2 ? parts[2] : "rw").split(",", -1)) {
       switch (option) {
@@ -116,6 +116,7 @@ final class ComposeV1Model {
 
   /** Splits a command as {@code docker stack deploy} does. */
   private static List<String> splitCommand(String command, String path) throws IOException {
+    // Groups: 1 white space, 2 single-quoted, 3 double-quoted, 4 escaped character, 5 plain text.
     Matcher token =
         Pattern.compile(
                 "(?s)(\\s+)|'([^']*)'|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\\\(.)|([^\\s'\"\\\\]+)")

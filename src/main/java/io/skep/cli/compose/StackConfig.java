@@ -72,7 +72,7 @@ final class StackConfig {
         (ObjectNode)
             YamlTree.mapStrings(
                 new YamlTree(output.text()).mapping(), text -> text.replace("$", "$$"));
-    ArrayNode dropped = model.arrayNode();
+    ArrayNode dropped = model.arrayNode(); // from the CLI's warnings
     output.messages().stream()
         .map(DROPPED_ADDRESS::matcher)
         .filter(Matcher::matches)
@@ -115,6 +115,7 @@ final class StackConfig {
                 .filter(
                     each -> each.has("host_ip") && ipVersion(each) != ipVersion(matches.getLast()))
                 .toList();
+        // If the stack has merged entries, keep the last address and those of the other IP version.
         boolean merged =
             matches.size() > 1 && ports.valueStream().filter(port::equals).count() < matches.size();
         (merged

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The options and steps (plan, confirm, start, follow) of commands that run a deployment. A plan's
- * "operation", if any, is a stop, start or restart of services.
+ * "operation", if any, is a stop, start or restart of services; "undoes" marks the plan of an undo.
  */
 public final class RolloutOptions {
   private static final Pattern BLOCKED_MESSAGE =
@@ -97,7 +97,7 @@ public final class RolloutOptions {
     try (ApiClient client = api.connect()) {
       while (true) {
         try {
-          body.remove("plan");
+          body.remove("plan"); // the fingerprint from an earlier attempt
           JsonNode plan = client.post(reveal.applyTo(target.path() + "?dryRun=true"), body);
           result.remove("blockedBy");
           target.onPlanned().run();
@@ -110,7 +110,7 @@ public final class RolloutOptions {
       result.put("error", failure.getMessage()).putIfAbsent("state", result.textNode("refused"));
       throw failure;
     } finally {
-      api.print(command, result, _ -> {});
+      api.print(command, result, _ -> {}); // prints only with --json
     }
   }
 
@@ -164,6 +164,7 @@ public final class RolloutOptions {
     return follow(client, out, id, result);
   }
 
+  // The enum says what happens in a script that passes neither --yes nor --dry-run.
   private static boolean isConfirmed(Consent consent, JsonNode plan) {
     if (plan.has("operation")) {
       return consent.isConfirmed("Continue?", ScriptDefault.ACTS);
@@ -177,7 +178,7 @@ public final class RolloutOptions {
     try {
       return client.post(path, body).path("id").asText();
     } catch (CommandFailed failure) {
-      if (failure.status() != 0 && failure.status() < 500) {
+      if (failure.status() != 0 && failure.status() < 500) { // 0: no response
         throw failure;
       }
       result.put("state", "unknown").put("error", failure.getMessage());

@@ -94,7 +94,7 @@ final class HostInventory implements AutoCloseable {
                     + ": it has left the swarm, or its Docker or Skep does not answer");
           }
         });
-    // Drop an unnamed host that has left the swarm, or is named by another login (same boot ID).
+    // Drop unnamed hosts that left the swarm, or that the user named by another address (boot ID).
     Set<String> bootIds =
         factsByHost.entrySet().stream()
             .filter(each -> named.contains(each.getKey().address()))
@@ -131,7 +131,7 @@ final class HostInventory implements AutoCloseable {
     }
   }
 
-  /** Finds the private addresses at which another host reaches each new one, by SSH host key. */
+  /** Finds the private addresses at which another host sees each new host's SSH host key. */
   void probe(AddressChoice choice) {
     List<RemoteHost> hosts = List.copyOf(factsByHost.keySet());
     for (RemoteHost host : hosts) {
@@ -154,7 +154,7 @@ final class HostInventory implements AutoCloseable {
     }
   }
 
-  /** Returns which nodes hold services' data; empty for a manager before 0.5.0. */
+  /** Returns which nodes hold the local volumes of which replicas; empty before Skep 0.5.0. */
   private static List<SetupPlan.SlotData> dataLocations(RemoteHost manager) {
     List<SetupPlan.SlotData> slots = new ArrayList<>();
     try {
@@ -202,7 +202,6 @@ final class HostInventory implements AutoCloseable {
     return Optional.ofNullable(managers);
   }
 
-  /** Returns the hosts that the context had before this run. */
   List<SwarmContext.Host> previousHosts() {
     return existingContext == null ? List.of() : existingContext.hosts();
   }

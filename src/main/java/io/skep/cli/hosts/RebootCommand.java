@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
       "Tasks move away first, but those with data stay and wait for their host. It stops at the first failure; run it again to go on."
     })
 public final class RebootCommand implements Callable<Integer> {
-  /** ufw's rate limit blocks the sixth SSH connection within 30 seconds. */
+  /** Between SSH logins, because ufw's rate limit blocks the sixth one within 30 seconds. */
   private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(7);
 
   private static final String READ_BOOT_ID = "cat /proc/sys/kernel/random/boot_id";
@@ -58,6 +58,7 @@ public final class RebootCommand implements Callable<Integer> {
               .filter(
                   node -> RebootMark.of(node).filter(mark -> mark.isResumableAt(now)).isPresent())
               .toList();
+      // Without names, resume an interrupted run if there is one.
       List<ListedNode> chosen = marked.isEmpty() || !names.isEmpty() ? named : marked;
       requireRebootable(maintenance, chosen);
       printPlan(maintenance, chosen, !marked.isEmpty());
@@ -95,6 +96,7 @@ public final class RebootCommand implements Callable<Integer> {
   private static void requireRebootable(RollingMaintenance maintenance, List<ListedNode> chosen) {
     for (JsonNode node : maintenance.managers().get("/skep/v1/upgrade").path("nodes")) {
       if (node.path("role").asText().equals("manager")
+          // An older storage format means a release that ignores the reboot label.
           && !Feature.MAINTENANCE.existsInFormat(node.path("format").asInt())) {
         throw new CommandFailed(
             "the manager %s has Skep %s, which would not keep data with their host; run skep upgrade nodes first"
@@ -125,7 +127,7 @@ public final class RebootCommand implements Callable<Integer> {
           volumes
               .valueStream()
               .filter(it -> it.at("/node/id").asText().equals(node.id()))
-              // Tasks with the data policy "freely" may start elsewhere without their data.
+              // Lists replicas that mount its volumes, unless their policy lets them move "freely".
               .filter(it -> !it.path("policy").asText().equals("freely"))
               .flatMap(it -> it.path("users").valueStream())
               .filter(user -> user.path("exists").asBoolean() && user.path("slot").asLong() > 0)
@@ -182,7 +184,7 @@ public final class RebootCommand implements Callable<Integer> {
             it -> !it.id().equals(node.id()) && it.isUp() && it.availability().equals("active"));
   }
 
-  /** Drains the node, and waits until only tasks that cannot run elsewhere are left. */
+  /** Drains the node with no deadline, and waits until only tasks that must stay are left. */
   private static void drain(RollingMaintenance maintenance, ListedNode node) {
     maintenance.printLine(node.name() + ": moving its tasks away");
     maintenance

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep data}: lists, moves and repairs local volumes. */
+/** {@code skep data}: lists, moves and repairs local volumes. A slot is one replica. */
 @Command(
     name = "data",
     description =

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * Plans, starts and follows a move of local volumes to another node, for {@code skep data move} and
- * {@code skep drain --move-data}. A move has one "part" per group of slots that share volumes.
+ * {@code skep drain --move-data}. A "part" is a set of replicas (slots) that share volumes.
  */
 public final class MoveClient {
   /** How many polls to wait, after the move has ended, for tasks to run on their new node. */
@@ -85,7 +85,7 @@ public final class MoveClient {
     for (int pollsLeft = MAX_START_POLLS;
         !hasEnded(move) || (!notRunning(move).isEmpty() && pollsLeft-- > 0); ) {
       text.printChanges(move);
-      if (hasEnded(move) && pollsLeft < MAX_START_POLLS - 4) {
+      if (hasEnded(move) && pollsLeft < MAX_START_POLLS - 4) { // give the tasks four polls to start
         notRunning(move).forEach((slot, why) -> text.printOnce(slot, why, slot + ": " + why));
       }
       Polling.pause();
@@ -96,7 +96,7 @@ public final class MoveClient {
     return move;
   }
 
-  /** Cleanup counts as ended if it is "discarding" a copy, or "tidying" but waiting for a node. */
+  /** Also true while only cleanup is left: deleting an aborted move's copy, or awaiting a node. */
   private static boolean hasEnded(JsonNode move) {
     return switch (move.path("phase").asText()) {
       case "done", "failed", "discarding" -> true;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep subscription}: manages named subscriptions to events. */
+/** {@code skep subscription}: manages named subscriptions to the swarm's events. */
 @Command(
     name = "subscription",
     description = {

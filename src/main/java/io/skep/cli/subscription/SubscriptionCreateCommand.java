@@ -121,7 +121,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
     }
     if (after != null) {
       String moment = PastMoment.endOf(after, Clock.system(ZoneId.systemDefault()));
-      if (moment.matches("\\d+")) {
+      if (moment.matches("\\d+")) { // an event's index; otherwise a timestamp
         body.put("after", Long.parseLong(moment));
       } else {
         body.put("after", moment);

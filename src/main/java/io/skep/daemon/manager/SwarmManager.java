@@ -65,23 +65,23 @@ public final class SwarmManager implements AutoCloseable {
   /** How long a response waits for the view to catch up with the leader. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(500);
 
-  private final SwarmSecretBox secretBox;
+  private final SwarmSecretBox secretBox; // encrypts secrets
   private final LeaderAnnouncer leaderAnnouncer;
   private final Autolock autolock;
-  private final EngineTunnels tunnels;
+  private final EngineTunnels tunnels; // to the Docker Engines of other nodes
   private final ExecutorService readExecutor = Executors.newVirtualThreadPerTaskExecutor();
-  private final ViewCheckpoints checkpoints;
-  private final ReplayCheck replayCheck;
-  private final ManagerSystem system;
+  private final ViewCheckpoints checkpoints; // saved copies of the view
+  private final ReplayCheck replayCheck; // checks that replaying the log yields the view
+  private final ManagerSystem system; // the journal, the view and the actors
   private final ControlRoutes routes;
   private final ControlServer server;
   private final ActiveSwarm active;
-  private final ManagerHistory history;
+  private final ManagerHistory history; // events, their Merkle tree, failed tasks' output
   private final Webhooks.Context webhooks;
-  private final LeaderRoute leaderRoute;
+  private final LeaderRoute leaderRoute; // sends API requests to the leader
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
-  private final LeaderComponents leader;
+  private final LeaderComponents leader; // the parts that work only while this node leads
   private final SwarmClock clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
@@ -172,7 +172,7 @@ public final class SwarmManager implements AutoCloseable {
             SwarmHistory.of(history.events()),
             secretBox,
             ExternalCaClients.of(context.credentials()),
-            leader.refusals,
+            leader.refusals, // the log of refused commands
             leaderRoute,
             ids,
             daemonDependencies.secretDrivers(),
@@ -180,7 +180,7 @@ public final class SwarmManager implements AutoCloseable {
             Optional.of(history.output()),
             leader.agentQuestions(),
             daemonDependencies.logins(),
-            leader.progress);
+            leader.progress); // of image and volume transfers
     this.routes =
         new ManagerRoutes(context, node, system, ids, readExecutor)
             .build(connections, leaderRoute, sessions, tunnels, requests, history.output());
@@ -196,7 +196,6 @@ public final class SwarmManager implements AutoCloseable {
     nodeDisconnector.onEvents(events);
   }
 
-  /** The state of this manager, for the health checks. */
   public ExaminedManager healthSnapshot() {
     return new ExaminedManager(
         system.view().current(),
@@ -210,12 +209,10 @@ public final class SwarmManager implements AutoCloseable {
         history.growth()::measure);
   }
 
-  /** The last forecast of the log's growth on disk; does not block. */
-  public DiskForecast diskForecast() {
+  public DiskForecast diskForecast() { // of the log's growth; does not block
     return history.growth().latest();
   }
 
-  /** The results of the comparison of this manager's view with its log. */
   public ReplayCheck.Status replayStatus() {
     return replayCheck.status();
   }
@@ -253,7 +250,6 @@ public final class SwarmManager implements AutoCloseable {
     }
   }
 
-  /** Completes when this manager has been removed from the Raft group. */
   public CompletionStage<Void> whenRemoved() {
     return system.raftGroup().removed();
   }
@@ -283,7 +279,6 @@ public final class SwarmManager implements AutoCloseable {
     return history.backups();
   }
 
-  /** The Merkle tree over the log. */
   public EventTree merkleTree() {
     return history.tree();
   }

@@ -63,20 +63,17 @@ public final class ManagerConnections {
   private final ManagerDiscovery discovery;
   private final ManagerHints hints = new ManagerHints();
   private final Consumer<List<String>> saveManagers;
-  private final ActorRef<AgentLink.Message> link;
+  private final ActorRef<AgentLink.Message> link; // runs the session with the leader
   private final ActorRef<CertificateRenewer.Message> renewal;
   private final CompletableFuture<SelfRenewalClient.Issuer> issuer = new CompletableFuture<>();
   private final StoredDefaults defaults;
   private volatile List<String> managers;
   private volatile boolean removed;
   private volatile String failure = "";
-  private volatile List<Frame.Clock> clocks = List.of();
+  private volatile List<Frame.Clock> clocks = List.of(); // those the leader reports as wrong
   private volatile Frame.Managers lastReceived = new Frame.Managers(0, null, null, List.of());
 
-  /**
-   * Creates the connections; the session starts in {@link #start}. Calls {@code saveManagers} when
-   * the managers' addresses change, to store them for the next start.
-   */
+  /** The session starts in {@link #start}. {@code saveManagers} stores changed addresses. */
   public ManagerConnections(
       NodeContext context,
       ActorSystem<?> actors,
@@ -152,8 +149,8 @@ public final class ManagerConnections {
   }
 
   /**
-   * Updates the managers' addresses from this manager's own swarm state. Until it is a member of
-   * the Raft group, that state may be outdated, so the previously known addresses are kept too.
+   * Updates the managers' addresses from this manager's own swarm state. Until this manager is a
+   * member of the Raft group, that state may be outdated, so the known addresses are kept too.
    */
   public void updateManagers(Frame.Managers update) {
     List<String> all =
@@ -191,17 +188,15 @@ public final class ManagerConnections {
     return lastReceived;
   }
 
-  /** The storage format version of the release whose default behavior the swarm uses. */
+  /** Identifies the Skep release whose default settings the swarm uses, by its storage format. */
   public int defaultsVersion() {
     return defaults.format();
   }
 
-  /** Sets the clocks that the leader reports as wrong. */
   public void clocks(List<Frame.Clock> wrongClocks) {
     clocks = wrongClocks;
   }
 
-  /** The nodes with wrong clocks, as last reported by the leader. */
   public List<Frame.Clock> clocks() {
     return clocks;
   }
@@ -218,7 +213,7 @@ public final class ManagerConnections {
     return "no manager is reached at " + String.join(", ", managers) + " (" + reason + ")";
   }
 
-  /** Returns advice. Never tells a manager to leave, as it may hold the swarm's only copy. */
+  /** Returns advice. Never tells a manager to leave, as it may hold the swarm's only data. */
   private String remedy(String reason) {
     if (!context.credentials().isValidAt(context.clock().instant())) {
       return INVALID_CERTIFICATE_ADVICE;
@@ -244,8 +239,8 @@ public final class ManagerConnections {
   }
 
   /**
-   * Passes the fingerprint of the certificate policy to the renewer; null when this manager stops
-   * leading. Other nodes receive it over their sessions, but the leader's own agent has none.
+   * Passes the fingerprint of the swarm's certificate settings to the renewer; null when this
+   * manager stops leading. Other nodes get it over their sessions; the leader's agent has none.
    */
   public void policy(@Nullable String fingerprint) {
     renewal.tell(new CertificateRenewer.PolicyAnnounced(fingerprint));
@@ -264,7 +259,7 @@ public final class ManagerConnections {
       } else if (!context.state().isManager()
           && received.leader() != null
           && received.ids().isEmpty()) {
-        defaults.setToVersion030(); // Only newer leaders send manager IDs.
+        defaults.setToVersion030(); // Only leaders after Skep 0.3.0 send manager IDs.
       }
       failure = "";
       if (received.gossip() != null) {

@@ -61,12 +61,12 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("swarm-change").factory());
   private final CompletableFuture<Void> membershipKnown = new CompletableFuture<>();
   private final SwarmListeners swarmListeners = new SwarmListeners();
-  private final NodeImages images;
-  private final NodeLogins logins;
-  private final BackupWatch backups;
+  private final NodeImages images; // tracks image use, for the cleanup of old images
+  private final NodeLogins logins; // this node's registry credentials
+  private final BackupWatch backups; // detects when backups stop succeeding
   private volatile @Nullable SwarmNode swarmNode;
-  private volatile @Nullable LockedSwarm locked;
-  private volatile @Nullable SwarmState restartingState;
+  private volatile @Nullable LockedSwarm locked; // set while autolock awaits the unlock key
+  private volatile @Nullable SwarmState restartingState; // set while the node restarts
   private volatile @Nullable ForwardedApi api;
   private volatile @Nullable ApiSockets sockets;
   private volatile Duties.DaemonContext leaderDependencies = Duties.DaemonContext.NONE;
@@ -96,7 +96,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
                 this::enqueue));
   }
 
-  /** The storage format version of the release whose default behavior the swarm uses. */
+  /** Identifies the Skep release whose default settings the swarm uses, by its storage format. */
   @Override
   public int defaultsVersion() {
     return snapshot().defaults(dataDir.swarmDir());
@@ -126,12 +126,10 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return leaderDependencies.leases();
   }
 
-  /** Sets a callback that runs each time this node starts as a manager. */
   public void onManagerStarted(Consumer<SwarmManager> callback) {
     onManagerStarted = callback;
   }
 
-  /** Sets a callback that runs each time this node starts in a swarm, in any role. */
   public void onSwarmEntered(Runnable callback) {
     onSwarmEntered = callback;
   }
@@ -140,7 +138,6 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return images;
   }
 
-  /** This node's registry credentials. */
   public NodeLogins logins() {
     return logins;
   }
@@ -167,7 +164,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
 
   /** Restores the node's saved state. Throws {@link StartupException} if its journal fails. */
   public void restore() {
-    HostNameLookup.start();
+    HostNameLookup.start(); // can be slow, and Raft needs the result later
     try {
       Optional<SwarmState> saved = SwarmState.read(dataDir.swarmDir());
       if (SwarmLeave.resume(dataDir, nodeDependencies())) {
@@ -214,7 +211,6 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     return !hasTriedInit && state() == LocalNodeState.INACTIVE;
   }
 
-  /** This node as the health checks see it; empty outside a swarm. */
   public Optional<ExaminedNode> forHealthChecks() {
     return runningNode().map(SwarmNode::forHealthChecks);
   }
@@ -251,7 +247,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> releaseDiskReserve() {
+  public CompletionStage<Void> releaseDiskReserve() { // lets a full disk take writes
     return runningNode()
         .flatMap(SwarmNode::manager)
         .map(self -> self.system().journal().releaseDiskReserve())
@@ -266,7 +262,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public Optional<ContainerAttachments> attachments() {
+  public Optional<ContainerAttachments> attachments() { // of containers to swarm networks
     return runningNode().map(SwarmNode::attachments);
   }
 
@@ -338,7 +334,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     restartingState = old.state();
     swarmNode = null;
     try {
-      old.killGossip();
+      old.killGossip(); // without leaving the gossip group, so that the node is not marked down
       old.close();
       old.nodeSystem().awaitTermination();
       activate(next.open());
@@ -366,7 +362,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
     }
   }
 
-  /** Restarts the node with its host's new addresses. */
+  /** Stores the new IP addresses that the host was found to have, and restarts the node. */
   private void adoptAddresses(SwarmNode node, SwarmState newState) {
     try {
       if (node == swarmNode && node.address().adopt(newState)) {
@@ -407,7 +403,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   }
 
   @Override
-  public boolean mayRejoin() {
+  public boolean mayRejoin() { // a member without a valid certificate may join again
     return runningNode().filter(node -> !node.credentials().isValidAt(clock.instant())).isPresent();
   }
 

@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored events of a service. The "storage format" is the version of the log's contents; fields
- * that an older format or release did not write are null. {@code Sealed} values are encrypted.
+ * that an older format or release did not write are null. {@code Sealed} values are encrypted. An
+ * update "changes the application" if it does more than scale, stop, start, run or rebalance the
+ * service. Canaries are trial tasks of a new spec.
  */
 public sealed interface ServiceEvent {
   /** The service's new addresses; null if unchanged, or if an early release wrote the event. */
@@ -48,12 +50,12 @@ public sealed interface ServiceEvent {
    * The spec was replaced, and the update status is cleared. If {@link #replacesPreviousSpec}
    * holds, the old spec becomes the previous one, together with its credentials.
    *
-   * @param automatic null for a user's update, and for all updates before storage format 3
+   * @param automatic set if Skep itself made the update, but never before storage format 3
    * @param declared the replicas that a user last specified for an autoscaled service; null for
    *     other services, for automatic updates, and in events of earlier releases
    * @param minor set if a user's update of an automated service leaves the application unchanged
    * @param canaries what happens to canary tasks; null if the update involves none
-   * @param rest the update status if the service must not run ({@link Service#runsNoTasks})
+   * @param rest the update status if the service must rest, i.e. run no tasks; else null
    */
   record ServiceUpdated(
       ServiceSpec spec,
@@ -65,7 +67,6 @@ public sealed interface ServiceEvent {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CanaryStep canaries,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UpdateStatus rest)
       implements ServiceEvent {
-    /** The kinds of user update that leave the application unchanged. */
     public enum Minor {
       /** Scales, stops or starts the service, runs the job, or resumes a paused update. */
       OPERATION,
@@ -103,12 +104,11 @@ public sealed interface ServiceEvent {
       this(spec, null, null);
     }
 
-    /** Whether the old spec becomes the rollback target; one that only canaries ran never does. */
+    /** Whether the old spec becomes the rollback target; not if only canaries ran it. */
     public boolean replacesPreviousSpec() {
       return changesApplication() && (canaries == null || canaries == CanaryStep.START);
     }
 
-    /** Whether the update changes the application, so that the next rollback reverts it. */
     public boolean changesApplication() {
       return minor == null && (automatic == null || automatic.kind().changesApplication());
     }
@@ -159,6 +159,5 @@ public sealed interface ServiceEvent {
 
   record UpdateStatusChanged(UpdateStatus status) implements ServiceEvent {}
 
-  /** The service was removed; its tasks are removed after it. */
   record ServiceRemoved() implements ServiceEvent {}
 }

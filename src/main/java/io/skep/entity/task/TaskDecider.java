@@ -65,7 +65,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
     if (state.nodeId() != null && !command.nodeId().equals(state.nodeId())) {
       return Decision.refuse(new OnAnotherNode(id, state.nodeId(), command.nodeId()));
     }
-    if (!state.isWanted()) {
+    if (!state.isWanted()) { // its desired state is past running
       return Decision.refuse(new NotAssignable(id, "desired " + state.desired()));
     }
     if (command.status().state() != TaskState.ASSIGNED) {
@@ -76,9 +76,9 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.nodeId(),
             command.status(),
             command.resources(),
-            command.round(),
+            command.round(), // lets the scheduler's decision be replayed
             command.addresses(),
-            command.leftBehind().isEmpty() ? null : command.leftBehind(), // local volumes elsewhere
+            command.leftBehind().isEmpty() ? null : command.leftBehind(), // volumes on other nodes
             command.volumes().isEmpty() ? null : command.volumes()));
   }
 

@@ -20,7 +20,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * Creates Cassandra sessions with the settings of {@code skep.cassandra}. It is the session
- * provider of pekko-persistence-cassandra, so that plugin and the journal share a session.
+ * provider of pekko-persistence-cassandra, so that plugin and Skep's event journal share a session.
  */
 public final class CassandraSessions implements CqlSessionProvider {
   private static final long RETRY_MILLIS = 1_000;
@@ -29,7 +29,7 @@ public final class CassandraSessions implements CqlSessionProvider {
   private final boolean isNewSwarm;
   private final ActorSystem system;
   private final Consumer<String> onFailure;
-  private final ClusterRiskMonitor riskMonitor;
+  private final ClusterRiskMonitor riskMonitor; // warns of unsafe Cassandra setups
 
   /** Called by Pekko's plugin for each session. */
   public CassandraSessions(ActorSystem system, Config plugin) {
@@ -37,7 +37,7 @@ public final class CassandraSessions implements CqlSessionProvider {
     this.riskMonitor = ClusterRiskMonitor.get(system);
     this.onFailure = CassandraJournalExtension.get(system)::setConnectError;
     this.config = CassandraConfig.of(system.settings().config());
-    // "may-found" is on if the swarm may be created in an empty keyspace.
+    // "may-found" (as in founding) is on if a new swarm may be created in an empty keyspace.
     this.isNewSwarm =
         system.settings().config().getBoolean(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found");
   }
@@ -100,13 +100,10 @@ public final class CassandraSessions implements CqlSessionProvider {
         : Objects.requireNonNullElse(root.getMessage(), root.toString());
   }
 
-  /**
-   * Opens a session for the journal's tables. They may be created only for a new swarm, because
-   * those of an existing swarm must already be there.
-   */
+  /** Creates the journal's tables only for a new swarm, as an existing one must have them. */
   static CompletionStage<CqlSession> connect(CassandraConfig config, boolean isNewSwarm)
       throws IOException {
-    // An existing swarm needs no synced commit log here, so that its events can be copied out.
+    // For an existing swarm, accept a cluster that does not fsync, so events can be copied out.
     return connect(config, isNewSwarm, isNewSwarm && config.requireSync(), inspector -> {});
   }
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a swarm's Cassandra keyspace for lost events and repairs it, using one manager's local
- * copy of the newest events. Methods throw {@link CopyFailedException} if Cassandra is down.
+ * copy of the newest events. A term is one leader's period of writing to the log. Methods throw
+ * {@link CopyFailedException} if Cassandra is down.
  */
 public final class JournalRepair implements AutoCloseable {
   private final Tables tables;
@@ -41,9 +42,8 @@ public final class JournalRepair implements AutoCloseable {
   public record Findings(
       long expectedEvents, long lastContiguousIndex, List<String> missing, boolean replaced) {}
 
-  /** Creates the events that record an accepted loss in the log. */
   public interface LossNotice {
-    /** Returns the events to append in the log's last term; {@code lost} describes the losses. */
+    /** Returns the events that record an accepted loss, to be appended in the log's last term. */
     List<CopiedEvent> createEvents(EventSource log, List<String> lost, long lastIntactIndex);
   }
 
@@ -60,7 +60,7 @@ public final class JournalRepair implements AutoCloseable {
     var inventory = translateErrors(() -> LogInventory.scan(tables, scans, lastSeen));
     return new Findings(
         inventory.end(),
-        inventory.present().nextClearBit(1) - 1L,
+        inventory.present().nextClearBit(1) - 1L, // present(): the indexes that have a valid row
         inventory.describeMissing(),
         !inventory.replaced().isEmpty());
   }
@@ -99,11 +99,9 @@ public final class JournalRepair implements AutoCloseable {
 
   /**
    * Accepts as lost the events that are missing at the end of the log, or whose indexes were
-   * reused. This manager must be stopped, because it has seen those events.
-   *
-   * @param node this manager's name
-   * @return where the local copy of events was moved; empty if there is none or nothing was lost
-   * @throws CopyFailedException if valid events follow a gap
+   * reused. This manager, named {@code node}, must be stopped, because it has seen those events.
+   * Returns where the local copy of events was moved; empty if there is none or nothing was lost.
+   * Throws {@link CopyFailedException} if valid events follow a gap.
    */
   public Optional<Path> acceptLoss(String node, Instant now, LossNotice notice) throws IOException {
     var lastSeen = localCopy.lastSeen();
@@ -131,6 +129,7 @@ public final class JournalRepair implements AutoCloseable {
     if (gaps.isEmpty() && inventory.replaced().isEmpty()) {
       return false;
     }
+    // an event exists after the first gap
     if (!gaps.isEmpty() && inventory.present().length() > gaps.getFirst().from()) {
       throw new CopyFailedException(
           "the log goes on after the missing "
@@ -149,10 +148,10 @@ public final class JournalRepair implements AutoCloseable {
           notice.createEvents(log, inventory.describeMissing(), lastIntactIndex).stream()
               .map(LogRow::of)
               .toList();
-      tables.entityWriter().write(rows);
+      tables.entityWriter().write(rows); // the table of events by entity
       tables.log().write(rows);
     }
-    tables.lossReports().all().forEach(tables.lossReports()::remove);
+    tables.lossReports().all().forEach(tables.lossReports()::remove); // filed by managers
     return true;
   }
 
@@ -176,6 +175,7 @@ public final class JournalRepair implements AutoCloseable {
         tables
                 .terms()
                 .claim(
+                    // identifies the swarm's key
                     openTerm, term, processId, openTerm.election(), new KeyCheck(cipher).create())
             && tables.terms().recordStart(term, last + 1, node, now));
     tables

@@ -35,7 +35,6 @@ public final class IsoTimes {
         .addDeserializer(Instant.class, new Deserializer());
   }
 
-  /** Returns the same as {@link Instant#toString}. */
   public static String format(Instant time) {
     if (time.getEpochSecond() < 0 || time.getEpochSecond() >= YEAR_10000_EPOCH_SECOND) {
       return time.toString();

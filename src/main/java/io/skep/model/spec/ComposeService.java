@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels and names of services that come from a Compose file.
+ * The labels and names of services that come from a Compose file. A service's "key" is its name in
+ * that file, and a slot is a replica's number.
  *
  * <p>A task with the container label {@link #LABEL} behaves as under Docker Compose: a failing
  * health check does not stop it, it receives connections while its service has no healthy task, and
@@ -42,7 +43,6 @@ public final class ComposeService {
     return shortened(stack + "_" + key.replace('.', '-'), MAX_NAME_LENGTH);
   }
 
-  /** Truncates a name that is too long, and appends a hash of the full name. */
   public static String shortened(String name, int maxLength) {
     if (name.length() <= maxLength) {
       return name;
@@ -82,8 +82,8 @@ public final class ComposeService {
   }
 
   /**
-   * Recovers {@code container_name} from a spec of release 0.4.0, which stored it only as the
-   * network alias after the service's key, and added no alias if the two were equal.
+   * Recovers {@code container_name} from a spec of Skep 0.4.0, which stored it only as the network
+   * alias after the service's key, and added no alias if the two were equal.
    */
   private static Optional<String> nameInAliases(
       String key, Map<String, String> labels, TaskSpec task) {
@@ -101,7 +101,6 @@ public final class ComposeService {
     return spec.label(FORMAT_LABEL).filter("compose"::equals).isPresent();
   }
 
-  /** Whether the task has {@link #LABEL}, and so behaves as under Compose. */
   public static boolean hasComposeBehaviour(TaskSpec task) {
     ContainerSpec container = task.containerSpec();
     return container != null && !labelledName(container.labels()).isEmpty();

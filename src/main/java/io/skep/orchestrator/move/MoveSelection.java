@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which local volumes a request moves to other nodes. All methods throw {@link
- * MoveRefusedException} if the request cannot be met.
+ * Decides which local volumes a request moves to other nodes. A slot is one replica of a service,
+ * and a {@link DataGroup} the slots that share volumes and so move together. All methods throw
+ * {@link MoveRefusedException} if the request cannot be met.
  *
  * @param slotName such as {@code db.1}, or a service whose slots all move together; empty for all
  *     data of a node
@@ -29,7 +30,6 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
 
   private record ServiceSlot(String service, long number) {}
 
-  /** Returns the node that has the slot's data. */
   public NodeId sourceNode() {
     ServiceSlot slot = resolveSlot();
     return DataGroup.nodeOf(view, slot.service(), slot.number())
@@ -39,7 +39,7 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
                     slotName + ": the node with its data is not in the swarm"));
   }
 
-  /** Returns the selected volumes of a node, grouped by the slots that share them. */
+  /** Returns the node's selected groups whose data a service still needs. */
   public List<DataGroup> groupsOn(NodeId node, Function<NodeId, String> nodeName) {
     if (slotName.isEmpty()) {
       return DataGroup.neededOn(view, node);
@@ -61,8 +61,8 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
   }
 
   /**
-   * Returns the move for a plan. An entry without a {@code part} cannot move, which only a drain
-   * that may leave data behind accepts.
+   * Returns the move for a plan, which has one entry per group. An entry without a {@code part}
+   * (volumes and target node) cannot move, which only a drain that may leave data behind accepts.
    */
   public static MoveSpec toSpec(
       MoveSpec.Host from, List<MovePlan.Entry> entries, MoveSpec.@Nullable Drain drain) {
@@ -85,6 +85,7 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
     Matcher parts = SLOT_NAME.matcher(slotName);
     boolean hasNumber = parts.matches();
     String service = serviceName.apply(hasNumber ? parts.group(1) : slotName);
+    // The service's slots that are recorded as having written to local volumes.
     Set<Long> slots = new TreeSet<>(view.shared().homes().of(service).keySet());
     if (slots.isEmpty()) {
       throw new MoveRefusedException(service + " has no data in local volumes, or has never run");

@@ -63,15 +63,15 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
     return partName(move().part());
   }
 
-  /** Returns the name that identifies a part on the nodes and in the names of its copies. */
+  /** Returns the name by which the nodes know a part; the names of its copies contain it. */
   public String partName(int part) {
     String shortId = id.value().substring(0, Math.min(id.value().length(), 12));
     return part == 0 ? shortId : shortId + "p" + part;
   }
 
   /**
-   * Returns the step that renames the source's old copies of a moved ("untidy") part, if one is
-   * due. It runs in addition to {@link #next}, and its failure does not block the move.
+   * Returns the step that renames the source's outdated copies of a moved ("untidy") part, if one
+   * is due. It runs in addition to {@link #next}, and its failure does not block the move.
    */
   public Optional<MoveStep.RenameOldCopies> cleanupStep() {
     return move().untidy().stream()
@@ -86,15 +86,16 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
   public MoveStep next() {
     Host from = move().spec().from();
     return switch (move().phase()) {
+      // false: not the final copy
       case COPYING -> abortIfNodeLost().or(this::waitIfBusy).orElse(new MoveStep.Copy(false));
       case STOPPING ->
           abortIfNodeLost().or(this::waitForTasksToStop).orElse(new MoveStep.Copy(true));
       case SWITCHING ->
           abortIfNodeLost(move().currentPart().to())
               .orElse(new MoveStep.RenameCopies(move().currentPart().to().id()));
-      case TIDYING ->
+      case TIDYING -> // only the source's outdated copies are left to rename
           cleanupStep().<MoveStep>map(it -> it).orElse(waitForHost(from, "set its copy aside"));
-      case DISCARDING ->
+      case DISCARDING -> // after an abort
           liveNode(move().currentPart().to())
               .<MoveStep>map(MoveStep.DeleteCopies::new)
               .orElse(waitForHost(move().currentPart().to(), "delete its copy"));
@@ -136,7 +137,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
         .toList();
   }
 
-  /** Takes the new names, by old name, of the target's volumes that the copies have replaced. */
+  /** {@code replaced} maps target volumes that the copies displaced to their backup names. */
   public MoveEvent.DataMoved movedEvent(Map<String, String> replaced) {
     Part part = move().currentPart();
     return new MoveEvent.DataMoved(
@@ -237,8 +238,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
 
   /**
    * Returns a wait while tasks are stopping, or an abort if a task that will not be stopped uses
-   * the volumes. Also waits for unassigned tasks that predate the order to stop, because the
-   * scheduler may have assigned one whose assignment is not stored yet.
+   * the volumes. Also waits for unassigned tasks created before the move's order to stop (its
+   * {@code desiredIndex}), as the scheduler may have assigned one without that being stored yet.
    */
   private Optional<MoveStep> waitForTasksToStop() {
     Stream<Task> unplaced =
@@ -251,11 +252,12 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
             .filter(
                 task -> task.createdIndex() < versionedMove.desiredIndex()) // before the stop order
             .map(Versioned::value)
+            // Runnable: desired to run, and not ended.
             .filter(task -> task.isRunnable() && task.nodeId() == null && isMoving(task))
             .filter(task -> !runsToCompletion(task));
     List<Task> all = Stream.concat(tasksUsingVolumes().map(Versioned::value), unplaced).toList();
     return all.stream()
-        .filter(task -> task.isWanted() && !isStoppedForMove(task))
+        .filter(task -> task.isWanted() && !isStoppedForMove(task)) // wanted: desired to run
         .map(task -> abort(task.serviceName() + " has begun to use the volumes"))
         .findFirst()
         .or(
@@ -296,7 +298,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
         .toList();
   }
 
-  /** Returns the step after the live copy: proceed, or abort if fresh reports show an obstacle. */
+  /** Returns the step after the first copy: proceed, or abort if fresh reports show a problem. */
   public MoveStep afterLiveCopy(VolumeSurvey source, VolumeSurvey target) {
     MoveStep due = next();
     if (!due.equals(new MoveStep.Copy(false))) {
@@ -319,7 +321,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
         .orElse(finishPhase(new MoveEvent.DataCopied(move().part())));
   }
 
-  /** Returns the step after the final copy, which does not count if a task may have started. */
+  /** Returns the step after the final copy. The copy is void if a task may have started since. */
   public MoveStep afterFinalCopy() {
     MoveStep due = next();
     return due.equals(new MoveStep.Copy(true))

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Atomically updates the set and map elements of a {@link VirtualIps} nftables table over netlink,
+ * Atomically updates the set and map elements of the nftables table for virtual IPs. Uses netlink,
  * as a task change affects all containers of its networks and {@code nft} takes 20+ ms for each.
  */
 final class ElementChanges {
@@ -121,7 +121,7 @@ final class ElementChanges {
         .attribute(NFTA_VERDICT_CHAIN, text.substring("goto ".length()));
   }
 
-  /** Encodes an address, or a concatenation {@code ADDRESS . MARK}. */
+  /** Encodes an IP address, or one joined with a packet mark: {@code ADDRESS . MARK}. */
   private static byte[] bytes(String text) {
     String[] parts = text.split(" \\. ", -1);
     byte[] address = InetAddress.ofLiteral(parts[0]).getAddress();

@@ -32,13 +32,13 @@ public final class NameServer implements Closeable {
         Endpoints endpoints, List<OverlayNetwork> networks, List<NetworkedContainer> containers) {
       Map<String, NetworkedContainer> clients = new HashMap<>();
       for (NetworkedContainer container : containers) {
-        container.all().forEach(address -> clients.put(address, container)); // all of its addresses
+        container.all().forEach(address -> clients.put(address, container)); // every address
       }
       List<String> ids = networks.stream().map(OverlayNetwork::id).toList();
       return new DnsData(new NameTable(endpoints, ids), Map.copyOf(clients));
     }
 
-    /** Falls back to the managers' state for a container that Docker Engine has not listed yet. */
+    /** Falls back to the managers' data for a container that the engine has not listed yet. */
     Optional<NetworkedContainer> client(String address) {
       return Optional.ofNullable(clients.get(address)).or(() -> names.containerAt(address));
     }
@@ -51,12 +51,12 @@ public final class NameServer implements Closeable {
   private @Nullable NameServerPorts gatewayPorts;
   private long gatewayPid;
 
-  /** The timeout is how long a query from an unknown address waits for an update that knows it. */
+  /** A query from an unknown address waits this long for an update that contains the address. */
   public NameServer(Duration unknownClientTimeout) {
     this.unknownClientTimeout = unknownClientTimeout;
   }
 
-  /** Listens at exactly these host addresses; throws if the port is taken or one is missing. */
+  /** Listens at exactly these host addresses; throws if an address cannot be bound. */
   public void listen(Set<String> addresses) throws IOException {
     for (var all = ports.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<String, NameServerPorts> each = all.next();
@@ -72,7 +72,7 @@ public final class NameServer implements Closeable {
     }
   }
 
-  /** Listens in the namespace with the overlays' gateways, given a PID in it; 0 for none. */
+  /** Listens in the network namespace of the overlay gateways, given a PID in it; 0 to stop. */
   public void listenAtGateways(long pid) throws IOException {
     if (pid == gatewayPid) {
       return;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out which nodes' packets reach the UDP port of the WireGuard tunnel. An nftables rule after
- * all firewalls counts the probes and drops them, so no tunnel is needed, and none ever sees them.
+ * all firewalls counts the probes and drops them, so WireGuard need not run, and never sees them.
  */
 final class TunnelProbes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelProbes.class);
@@ -46,9 +46,8 @@ final class TunnelProbes implements AutoCloseable {
     this.port = OverlayNames.encryptedPort(vxlanPort);
   }
 
-  /** Starts counting the probes of other nodes. */
   void listen() throws InterruptedException {
-    // "@th,OFFSET,BITS" reads the UDP packet: MAGIC is at bit 64, the sender's number at 96.
+    // "@th,OFFSET,BITS" reads the UDP packet: MAGIC is at bit 64, the sender's node number at 96.
     Ruleset.Builder rules = new Ruleset.Builder();
     rules.chain("senders");
     for (Peer peer : others) {
