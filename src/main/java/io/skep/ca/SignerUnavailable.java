@@ -1,6 +1,5 @@
 package io.skep.ca;
 
-
 /** Thrown when an external CA gives no valid response. A retry may succeed. */
 public final class SignerUnavailable extends RuntimeException {
   public SignerUnavailable(String message) {

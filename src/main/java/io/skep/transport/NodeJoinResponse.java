@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The managers' response to a machine that has joined, with the IDs of its node and the swarm.
  *
- * @param role {@code manager} or {@code worker}
+ * @param role "manager" or {@code worker}
  * @param chain PEM: the node's certificate, followed by the rest of its chain
  * @param trust PEM: the trusted roots
  * @param managers the managers' control addresses, as host and port

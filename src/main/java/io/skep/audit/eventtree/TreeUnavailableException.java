@@ -1,6 +1,5 @@
 package io.skep.audit.eventtree;
 
-
 /** The Merkle tree over the log lacks events or hashes. The message is meant for the client. */
 public final class TreeUnavailableException extends RuntimeException {
   TreeUnavailableException(String message) {
