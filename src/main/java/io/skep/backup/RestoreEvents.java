@@ -70,6 +70,7 @@ final class RestoreEvents {
     this.past = past;
     this.commands = commands;
     this.takeOver = takeOver;
+    // Unless it is taken over, the old swarm may still be running.
     Branch branch = new Branch(new IdSource(random).next(), past.lastEvent().index(), !takeOver);
     this.cluster =
         Objects.requireNonNull(
@@ -145,9 +146,7 @@ final class RestoreEvents {
     }
   }
 
-  /**
-   * Gives the swarm a new root CA and new join tokens; without the old keys, turns autolock off.
-   */
+  /** Gives the swarm a new root CA and join tokens; without the old keys, turns autolock off. */
   void replaceCa(SecretCipher cipher, RootCa ca, boolean hasOldKeys) {
     // The new root need not be cross-signed, because no node has to switch from the old root.
     RootRotation root =

@@ -240,7 +240,7 @@ final class Value {
     }
   }
 
-  /** Warns of a change in behaviour. Omit the path, because equal texts are grouped. */
+  /** Warns of a change in behaviour. Leave the path out of the text: equal texts are grouped. */
   void warn(String text) {
     findings.warn(path, text);
   }

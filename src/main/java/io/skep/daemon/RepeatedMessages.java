@@ -130,7 +130,7 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
 
   private synchronized Verdict count(Kind kind, Logger logger, String line) {
     long now = nanoTime.getAsLong();
-    Bucket bucket = kinds.remove(kind);
+    Bucket bucket = kinds.remove(kind); // put back last, so that the least recent kind is evicted
     Bucket current = bucket == null ? new Bucket(now) : bucket;
     kinds.put(kind, current);
     if (kinds.size() > MAX_KINDS) {

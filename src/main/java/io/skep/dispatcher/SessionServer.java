@@ -45,16 +45,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accepts the sessions of agents on other hosts; every manager has one. On the leader it lets
  * agents register with the dispatcher, a limited number at a time. On other managers it only tells
- * agents who the leader is. A node has one session: the newest from the host that {@link
- * SessionHolders} chooses.
+ * agents who the leader is. A node has one session: if a cloned machine uses the same certificate,
+ * {@link SessionHolders} chooses between the hosts.
  *
  * <p>In a large swarm it also tells each node the "pace" (the factor by which heartbeats slow down)
- * and its "cell" (its gossip group).
+ * and its "cell" (its gossip group), which the node joins through a member, the "seed".
  */
 public final class SessionServer extends AbstractBehavior<SessionServer.Message> {
   public sealed interface Message {}
 
-  /** This node became the leader. The dispatcher is the actor that sends tasks to agents. */
+  /** The dispatcher is the actor that sends tasks to agents. */
   public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
   public record Follow() implements Message {}
@@ -68,7 +68,6 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   /** Sends a frame to the node's agent; replies whether this node leads and has its session. */
   public record SendFrame(NodeId node, Frame frame, ActorRef<Boolean> replyTo) implements Message {}
 
-  /** Forwards a request to the node's agent. */
   record Ask(NodeId node, AgentMessage.Ask question) implements Message {}
 
   record Open(
@@ -95,7 +94,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final TimerScheduler<Message> timers;
-  private final LiveView live;
+  private final LiveView live; // this manager's copy of the swarm's state
   private final SessionSettings settings;
   private final GossipCells cells;
   private final ViewListener listener;
@@ -103,7 +102,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   private final Map<NodeId, ActorRef<AgentMessage>> sessions = new HashMap<>();
   private final SessionHolders holders;
   private boolean hasCells;
-  private @Nullable ActorRef<DispatcherMessage> dispatcher;
+  private @Nullable ActorRef<DispatcherMessage> dispatcher; // null unless this node is the leader
   private Frame.@Nullable Managers managers;
   private Frame.Pace pace;
   private String policyFingerprint; // changes with the certificate policy

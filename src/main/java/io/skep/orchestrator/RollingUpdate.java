@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Updates the slots of a service to its current spec, a few at a time, by the rules of SwarmKit's
- * updater. An {@link UpdateLoad} counts the slots that take up the update's parallelism.
+ * Updates the slots (replicas) of a service to its current spec, a few at a time, by the rules of
+ * SwarmKit's updater. An {@link UpdateLoad} counts the slots that take up the update's parallelism.
+ * A task is "wanted" if it should run, and "serving" if it also runs and is healthy.
  *
  * <p>Stateless: the progress of an update is derived from the tasks that it has created, and from
  * when they started and ended. So an update continues after a change of leader, and a new spec
@@ -99,8 +100,8 @@ final class RollingUpdate {
     List<SlotTasks> toUpdate = slots.stream().filter(this::needsUpdate).toList();
     List<SlotTasks> all = Stream.concat(slots.stream(), refilled.stream()).toList();
     if (transitions.status() == null && !tasksOfUpdate(all).isEmpty()) {
-      // The first plan's tasks were stored, but not its status. Begins the update first, so that
-      // their failures count before it continues.
+      // An earlier plan stored the update's tasks, but not its status. Begin the update first, so
+      // that the tasks' failures count before it continues.
       transitions.begin();
       stopSurplus(slots);
       return;
@@ -118,6 +119,7 @@ final class RollingUpdate {
       transitions.begin();
     }
     toUpdate.forEach(this::stopSurplusIn);
+    // An image that is in no registry must first be copied to the nodes.
     if (ImageWait.awaitedImage(service.view(), service.id(), service.service()).isEmpty()) {
       startNextSlots(slots, otherLoad);
     }
@@ -129,6 +131,7 @@ final class RollingUpdate {
     stopSurplus(single);
     return failures.firstOverRatio(failedIn(slot), 0).isPresent()
         ? Optional.empty()
+        // Adds the number of affected slots.
         : Optional.of(load(single).plus(new UpdateLoad(0, 0, 0, countAffected(single))));
   }
 
@@ -165,7 +168,7 @@ final class RollingUpdate {
     return slot.wantedTasks().stream().filter(task -> !specDrift.isOutdated(task)).toList();
   }
 
-  /** Whether the slot's new task is too late to wait for. The old one stays until it runs. */
+  /** Whether the slot's new task has missed its deadline. The old one stays until the new runs. */
   private boolean hasTimedOut(SlotTasks slot) {
     List<SlotTask> upToDate = upToDateTasks(slot);
     return upToDate.stream().noneMatch(task -> task.task().state() == TaskState.RUNNING)
@@ -174,7 +177,7 @@ final class RollingUpdate {
 
   /**
    * Returns the failed tasks that the update has created in the slot. If there are none and the
-   * slot is still outdated at its deadline, returns its new task, whoever created that.
+   * slot is still outdated at its deadline, returns its new task, even one from a restart.
    */
   private List<SlotTask> failedIn(SlotTasks slot) {
     List<SlotTask> created = tasksOfUpdate(slot);

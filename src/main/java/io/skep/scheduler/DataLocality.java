@@ -35,10 +35,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a pending task returns to its <em>home</em> (the node that has its slot's local
  * volumes), waits for that node, or starts elsewhere without the data. The service's {@link
- * DataPolicy} says whether the task may leave: never, after a timeout, or freely. A <em>move</em>
- * transfers volumes to another node, as {@code skep data move} does.
+ * DataPolicy} says when the task may leave its data: {@code Never}, {@code After} a timeout, or
+ * freely. A <em>move</em> transfers volumes to another node, as {@code skep data move} does. A home
+ * is <em>named</em> if a service label declares it and no task has used it yet.
  *
  * @param claims the resources that each task occupies; not active once it was told to stop
+ * @param volumes the tasks' uses of cluster (CSI) volumes
  * @param leaderSince when this leader began to schedule
  */
 record DataLocality(
@@ -52,13 +54,11 @@ record DataLocality(
 
   sealed interface Choice {}
 
-  /** The task goes to its home. */
   record GoToData(NodeInfo node) implements Choice {}
 
   /** The task stays pending, until the given time or, if that is null, until an event. */
   record Wait(NodeId node, String error, @Nullable Instant until) implements Choice {}
 
-  /** The task may go to any node, for the given reason. */
   record LeaveData(String why) implements Choice {}
 
   /** Returns the choice for a task; empty if nothing ties it to a node. */
@@ -181,7 +181,7 @@ record DataLocality(
       return new LeaveData(DataPolicy.LABEL + "=freely");
     }
     if (home.isNamed()) {
-      policy = new DataPolicy.Never(); // A label names this home, so never leave it.
+      policy = new DataPolicy.Never(); // The label says that the data are there, so never leave.
     }
     NodeInfo node = nodeOf(home);
     if (node == null) {

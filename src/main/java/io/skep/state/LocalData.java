@@ -32,13 +32,14 @@ import org.pcollections.PMap;
  * Queries on the local volumes of services: where the data are, and which services need them.
  *
  * <p>A {@link VolumeRecord} describes one volume on one host, and its <i>users</i> ({@link
- * SlotUse}) are the service slots (replicas) that have mounted it. A slot's <i>home</i> is the node
- * that should have its data. The volume there is the slot's <i>current copy</i>; those on other
- * nodes are <i>old copies</i>. A home is <i>named</i> if a label declares it and no task has used
- * it yet. A {@link DataPolicy} says when a slot may start without its data.
+ * SlotUse}) are the service slots (replicas) that have mounted it; a user's <i>source</i> is the
+ * volume's name in the spec. A slot's <i>home</i> is the node that should have its data. The volume
+ * there is the slot's <i>current copy</i>; those on other nodes are <i>old copies</i>. A home is
+ * <i>named</i> if a label declares it and no task has used it yet. A {@link DataPolicy} says when a
+ * slot may start without its data.
  */
 public record LocalData(SwarmView view) {
-  /** The service ID of a user that was reconstructed from a home, which has only the name. */
+  /** The service ID of a user rebuilt from a home, which stores only the service's name. */
   public static final ServiceId UNKNOWN_SERVICE = new ServiceId("unknown");
 
   public VolumeUserQueries users() {
@@ -53,7 +54,6 @@ public record LocalData(SwarmView view) {
     return view.shared().localVolumes().all();
   }
 
-  /** Returns the records of the current and the old copies of a service. */
   public List<VolumeRecord> recordsOf(String service) {
     return view.shared().localVolumes().of(service);
   }
@@ -153,7 +153,7 @@ public record LocalData(SwarmView view) {
     return slot.homesOf(List.of(user.source())).stream().findFirst();
   }
 
-  /** Returns the home for whose node the scheduler keeps a task pending. */
+  /** Returns the task's home if the scheduler keeps the task pending for that home's node. */
   public Optional<SlotData.Home> awaitedDataNode(Task task) {
     return view.shared().homes().of(task).homesOf(LocalVolumes.allDataSources(task.spec())).stream()
         .findFirst()
@@ -164,7 +164,6 @@ public record LocalData(SwarmView view) {
                         .startsWith("waiting for " + home.hostname() + " ("));
   }
 
-  /** Whether the volume is this user's current copy. */
   public boolean isCurrentCopy(VolumeRecord record, SlotUse user) {
     return record.original().isEmpty() // not a backup that a move has renamed
         && (user.slot() == SlotUse.GLOBAL
@@ -230,7 +229,7 @@ public record LocalData(SwarmView view) {
       case NONE, ACCEPTED -> false;
       // the slot started on another node, without this volume
       case LEFT -> record.state().mayHoldData() && needsData(user) && !isCurrentCopy(record, user);
-      case STARTED_EMPTY, REVERTED -> needsData(user);
+      case STARTED_EMPTY, REVERTED -> needsData(user); // REVERTED: an older volume replaced it
     };
   }
 

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * ViewArchive} on disk has more views, including those from before this process started.
  * Thread-safe.
  *
- * <p>The horizon is the log index before which history retention has removed events. A view for
- * which it {@code isAhead} may lack objects, and is never stored.
+ * <p>The horizon is the log index before which history retention has removed events. If the horizon
+ * {@code isAhead} of a view, that view may lack objects, and is never stored.
  */
 final class ViewSnapshots {
   private record Snapshot(Instant time, SwarmView view) {}

@@ -45,10 +45,8 @@ public final class Relay {
   private static final Duration CLOSE_POLL_INTERVAL = Duration.ofMillis(250);
 
   /**
-   * One of the two nodes of a transfer.
-   *
-   * @param socket null for this manager itself
-   * @param copied completes when everything that the node has sent is forwarded
+   * One of the two nodes of a transfer; the socket is null for this manager itself. {@code copied}
+   * completes when everything that the node has sent is forwarded.
    */
   private record Endpoint(
       @Nullable Socket socket, CompletableFuture<Endpoint> peer, CompletableFuture<Void> copied) {
@@ -114,7 +112,7 @@ public final class Relay {
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("relay: the other end has not come");
     }
-    own.peer().complete(own);
+    own.peer().complete(own); // being its own peer means that there is none
     waiting.remove(id, own);
     return Optional.of(own.peer().join()).filter(other -> !other.equals(own));
   }

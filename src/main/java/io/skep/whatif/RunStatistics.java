@@ -23,9 +23,8 @@ final class RunStatistics implements DryRunSwarm.Listener {
   /** Collects one statistic from the changes of tasks. */
   interface TaskListener {
     /**
-     * Called for each task at the start, as if it were new, and then for each change. The view is
-     * from after the change; {@code before} is null for a new task, {@code after} for a removed
-     * one.
+     * Called for each task at the start, as if it were new, and then for each change. {@code view}
+     * includes the change; {@code before} is null for a new task, {@code after} for a removed one.
      */
     void changed(
         SwarmView view, TaskId id, @Nullable Task before, @Nullable Task after, Instant now);

@@ -31,10 +31,8 @@ record Entry(
   private static final long MIN_POOLED_BYTES = 1 << 20;
 
   /**
-   * The sender's inode when it was read, for detecting changes. Times are in nanoseconds.
-   *
-   * @param inode 0 if unknown
-   * @param ctime 0 if a later change might leave the ctime unchanged
+   * The sender's inode when it was read, for detecting changes; inode 0 is unknown. Times are in
+   * nanoseconds; the ctime is 0 if a later change might leave it unchanged.
    */
   record ChangeStamp(long inode, long ctime, long mtime, long atime) {
     static final ChangeStamp NONE = new ChangeStamp(0, 0, 0, 0);

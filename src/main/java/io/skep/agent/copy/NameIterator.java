@@ -19,7 +19,6 @@ interface NameIterator extends Closeable {
 
   int inMemoryCount();
 
-  /** Returns the names in the order of the file system. */
   static NameIterator unsorted(Directory directory) {
     return new NameIterator() {
       private final Queue<String> batch = new ArrayDeque<>();

@@ -40,7 +40,7 @@ public final class VolumeFiles implements VolumeDisk {
   private static final String DATA_DIR = "_data";
   private static final Duration DIRECTORY_CACHE_TTL = Duration.ofMinutes(1);
 
-  /** Databases that allow a second container: PostgreSQL's lock fails there, Redis has none. */
+  /** Databases that a second container can open: PostgreSQL's lock fails there, Redis has none. */
   private static final Set<String> DATABASE_FILES =
       Set.of("postmaster.pid", "dump.rdb", "appendonly.aof", "appendonlydir");
 
@@ -48,10 +48,8 @@ public final class VolumeFiles implements VolumeDisk {
   private static final int MAX_SEARCHED_ENTRIES = 200;
 
   /**
-   * The content of {@link #MARKER_FILE}.
-   *
-   * @param inode the inode of the volume's data directory
-   * @param sealed whether the volume was seen with files while idle, and no task has run since
+   * The content of {@link #MARKER_FILE}. {@code inode} is that of the volume's data directory.
+   * {@code sealed} means that the volume was seen with files while idle, and no task has run since.
    */
   record Mark(String id, long inode, boolean sealed) {}
 
@@ -197,7 +195,7 @@ public final class VolumeFiles implements VolumeDisk {
     if (volumesDir == null || !found.exists() || found.files() == CopyState.UNKNOWN) {
       return found;
     }
-    movedVolumes.forget(volumesDir, name);
+    movedVolumes.forget(volumesDir, name); // the volume has come back, or starts afresh
     if (!found.validId().isEmpty() && found.filledWhileIdle() == sealed) {
       return found;
     }

@@ -38,7 +38,7 @@ final class ContainerJson {
     json.addProcessSettings(request.spec());
     json.addContainerSettings(request.spec());
     json.body.set("HostConfig", HostConfigJson.of(request));
-    OptionsJson.addTo(json.body, request);
+    OptionsJson.addTo(json.body, request); // options that users set through labels
     if (request.labels().containsKey(OneOffNames.LABEL)) {
       json.addOneOffSettings();
     }

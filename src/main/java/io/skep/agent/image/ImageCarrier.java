@@ -152,7 +152,7 @@ public final class ImageCarrier implements Carrier<ImageCargo> {
             }
           });
     } catch (InsufficientSpaceException e) {
-      throw e; // The cleanup has already run, and the message says so.
+      throw e; // The cleanup of unused images has already run, and the message says so.
     } catch (IOException e) {
       // Layers can unpack to more than expected. Free space for the next attempt.
       throw DiskUse.isOutOfSpace(String.valueOf(e.getMessage()))

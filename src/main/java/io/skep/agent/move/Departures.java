@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * The sending node's side of moves of local volumes to another node. Sends the files in passes
  * (rounds of copying, like runs of rsync), and renames the originals to backups once the move is
  * done. A {@link VolumeCargo} describes one pass; its version is the log index of the event that
- * ordered the pass. Thread-safe; blocks.
+ * ordered the pass. An "arrival" in the ledger records that a move has brought a volume to this
+ * node. Thread-safe; blocks.
  */
 final class Departures {
   private static final Logger LOG = LoggerFactory.getLogger(Departures.class);
@@ -71,6 +72,7 @@ final class Departures {
       PassMessages.write(link, true);
       PassMessages.read(link, Boolean.class);
       if (cargo.last()) {
+        // Such arrivals come from another swarm's log, or from before a restore.
         ledger.dropArrivalsAfter(cargo.volumes(), cargo.version());
       }
     } finally {
@@ -107,7 +109,7 @@ final class Departures {
           .filter(_ -> host.hasDirectory(name))
           .ifPresent(volume -> labels.put(name, volume.labels()));
     }
-    IdMapping owners =
+    IdMapping owners = // translates UIDs and GIDs for the receiver's user namespace
         OwnerShift.between(host.confinement(), PassMessages.read(link, Confinement.class));
     PassMessages.write(link, new PassMessages.Offer(labels, ids));
     long total = state.bytes > 0 ? state.bytes : measure(host, List.copyOf(labels.keySet()));
@@ -146,7 +148,7 @@ final class Departures {
     return bytes;
   }
 
-  /** Renames the moved volumes to backups; returns the new names. Needs the lock for renames. */
+  /** Renames the moved volumes to backups; returns the new names. The caller locks out renames. */
   Map<String, String> setAside(HostVolumes host, SetVolumesAside order) throws IOException {
     free(idleMoves.remove(order.move()));
     // The result says how the move has ended on this node, if it has.
@@ -161,7 +163,7 @@ final class Departures {
     }
     Map<String, String> names = new TreeMap<>();
     for (String name : order.volumes()) {
-      if (!ledger.hasArrivedAfter(name, order.version())) {
+      if (!ledger.hasArrivedAfter(name, order.version())) { // else a later move brought it back
         host.requireNotInUse(List.of(name), VolumeSurvey.User::writable);
         if (!host.isEmpty(name)) {
           files.movedVolumes().recordMove(host.volumesRoot(), name, order.to());

@@ -82,7 +82,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
 
   /** Reads the routes of this thread's namespace, in all tables, up to about the given number. */
   public static List<Route> readUpTo(int maxRoutes) throws IOException {
-    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) { // 0: this thread
       List<Route> all = new ArrayList<>();
       kernel.query(dumpRequest(), maxRoutes, body -> parseUnlessCached(body).ifPresent(all::add));
       return all;
@@ -91,8 +91,7 @@ public record Route(Kind kind, int table, Address to, int device, String via, in
 
   /**
    * Returns the route that a packet would take, like {@code ip route get}; empty if it is dropped.
-   *
-   * @param inputDevice the index of the device on which the packet arrives; 0 if the host sends it
+   * {@code inputDevice} is the index of the device on which it arrives; 0 if the host sends it.
    */
   public static Optional<Route> lookUp(Netlink kernel, Address from, int inputDevice, Address to)
       throws IOException {

@@ -99,6 +99,7 @@ public final class AuditRoutes {
             SecretMasking.unlessRevealed(request.query().flag("reveal")),
             gate.activeSwarm().limits());
     boolean asStory = request.query().flag("told");
+    // A stack is not a logged object, so its name is looked up separately.
     Optional<Diagnosis> stack =
         kind.equals("stack") || (kind.equals("any") && !isIndex && (asStory || object.isEmpty()))
             ? StackDiagnosis.of(query, id, object)
@@ -128,6 +129,7 @@ public final class AuditRoutes {
                         .orElseGet(() -> diagnostician.ofEvent(chain))))
             : events(chain);
     return object
+        // A header lists the earlier objects that had this name.
         .map(it -> lookup.withPreviousIds(response, it, id, earlier -> true))
         .orElse(response);
   }

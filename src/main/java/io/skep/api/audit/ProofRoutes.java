@@ -37,10 +37,9 @@ public final class ProofRoutes {
   private static final Duration TREE_BUILD_TIMEOUT = Duration.ofSeconds(10);
 
   private final ManagerGate gate;
-  private final Supplier<Optional<EventTree>> tree;
+  private final Supplier<Optional<EventTree>> tree; // empty unless this node is a manager
   private final Executor diskExecutor;
 
-  /** Creates the routes; {@code tree} supplies empty while this node is not a manager. */
   public ProofRoutes(
       SwarmLifecycle lifecycle, Supplier<Optional<EventTree>> tree, Executor diskExecutor) {
     this.gate = new ManagerGate(lifecycle);

@@ -50,7 +50,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The routes that list the local volumes of services, and repair them after a loss of data: a slot
- * (replica) can start empty, be restored from a backup, or "return" to an old copy of its volume.
+ * (replica) can start empty, be restored from a backup, or "return" to an old copy of its volume. A
+ * record describes one volume on one host, and its users are the slots that have mounted it. A
+ * survey is a node's report on its volumes.
  */
 public record LocalVolumeRoutes(ManagerGate gate) {
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
@@ -222,7 +224,7 @@ public record LocalVolumeRoutes(ManagerGate gate) {
         .thenAccept(ErrorResponses::requireDone);
   }
 
-  /** Checks that the node's old copies have files, and has it rename them to their volumes. */
+  /** Checks that the old copies have files, and has their node give them their volumes' names. */
   private CompletionStage<DataEvent> restoreCopies(
       ActiveSwarm swarm, ApiRequest request, DataEvent.SlotsReturned event) {
     Map<String, String> copies = new TreeMap<>();

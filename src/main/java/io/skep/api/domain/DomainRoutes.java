@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
-/** {@code GET /skep/v1/domains}: the domains of services, with the certificate served for each. */
+/** {@code GET /skep/v1/domains}: the domains in Traefik labels, and the certificate of each. */
 public final class DomainRoutes {
   private static final int MAX_DOMAINS = 500;
   private static final int MAX_CONCURRENT_HANDSHAKES = 32;
@@ -80,7 +80,7 @@ public final class DomainRoutes {
               certificate(view, site.domain(), request.receivedAt()),
               (_, certificate) -> list.add(json(site, certificate)));
     }
-    HttpsEndpoint.of(view)
+    HttpsEndpoint.of(view) // the reverse proxy: the service that publishes port 443
         .map(HttpsEndpoint::service)
         .flatMap(name -> view.serviceNamed(name).flatMap(view::service))
         .map(Versioned::value)

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts the logged events of the current swarm into a queue, for {@code docker events}. If the Skep
  * daemon joins another swarm, that swarm's whole log follows, and then its new events. The view is
- * the swarm's state, built from the log. If the queue overflows, it fails.
+ * the swarm's state, built from the log. An overflow ends the queue with an error.
  */
 final class SwarmFollower {
   private final SwarmLifecycle lifecycle;
@@ -52,7 +52,7 @@ final class SwarmFollower {
         .map(swarm -> new Start(swarm, follow(swarm, ApiEventConverter::new).index()));
   }
 
-  /** Switches swarms. Queues the new, short log under the lock, so that newer events follow it. */
+  /** Queues the new swarm's log, which is short, under the lock, so that newer events follow it. */
   private synchronized void switchTo(ActiveSwarm swarm) {
     if (stopped || (subscription != null && subscription.view().equals(swarm.view()))) {
       return;

@@ -120,7 +120,7 @@ public record ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
     return json;
   }
 
-  /** Returns the id of the newest task of a service, which may be removed. */
+  /** Returns the ID of the newest task of a service, even if the service has been removed. */
   private static Optional<String> newestTaskId(
       ActiveSwarm swarm, SwarmHistory history, NamedObject service) {
     SwarmView view = swarm.view().current();
@@ -179,7 +179,6 @@ public record ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
     }
   }
 
-  /** Returns the event that assigned the task to a node, if the journal has it. */
   private static Optional<LoggedEvent> findAssignment(ActiveSwarm swarm, TaskId id) {
     return swarm
         .history()
@@ -198,8 +197,8 @@ public record ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
       boolean exact = assigned.round() != null; // the replay needs the scheduling round
       json.put("exact", exact);
       if (assigned.round() != null) {
-        json.put("seen", assigned.round().seen());
-        json.put("turn", assigned.round().turn()); // its position in that round
+        json.put("seen", assigned.round().seen()); // the last event that the scheduler had seen
+        json.put("turn", assigned.round().turn()); // the task's position in that round
       }
     }
     return json;

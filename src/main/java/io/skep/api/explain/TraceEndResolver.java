@@ -79,7 +79,7 @@ record TraceEndResolver(SwarmView view) {
     boolean mayBeId = name.length() >= MIN_ID_PREFIX_LENGTH;
     Optional<TraceEnd> standalone =
         NetworkFeed.fullState(view).tasks().stream()
-            .filter(each -> each.service().isEmpty())
+            .filter(each -> each.service().isEmpty()) // standalone containers are listed as tasks
             .filter(
                 each -> each.name().equals(name) || (mayBeId && each.container().startsWith(name)))
             .map(TaskEndpoint::id)

@@ -25,8 +25,8 @@ final class Listener implements AutoCloseable {
 
   private final ServerSocketChannel channel;
   private final ListenAddress address;
-  private final Closeable closer;
-  private final PeerPrincipal principals = new PeerPrincipal();
+  private final Closeable closer; // the channel, unless the caller supplied its own action
+  private final PeerPrincipal principals = new PeerPrincipal(); // identifies a connection's client
 
   private Listener(ServerSocketChannel channel, ListenAddress address) {
     this(channel, address, channel);
@@ -85,7 +85,6 @@ final class Listener implements AutoCloseable {
     return address;
   }
 
-  /** Accepts connections until closed; each is passed to the consumer on its own virtual thread. */
   void start(Consumer<Accepted> handler) {
     Thread.ofVirtual().name("api-accept").start(() -> acceptAll(handler));
   }

@@ -119,9 +119,7 @@ public final class NetworkJson {
     json.writeEndObject();
   }
 
-  /**
-   * Returns the allocated pools, or a node-local network's requested ones (a node may add more).
-   */
+  /** Returns the allocated pools, or a node-local network's requested ones (nodes may add more). */
   private static @Nullable List<IpamPool> poolsToShow(
       NetworkSpec spec, @Nullable NetworkAddresses allocated, boolean nodeLocal) {
     if (allocated != null) {

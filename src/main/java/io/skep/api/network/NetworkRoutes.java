@@ -42,7 +42,8 @@ import java.util.function.Supplier;
 
 /**
  * The {@code /networks} routes, for networks of the swarm and of the local engine. A swarm network
- * that is in use on this node has a backing network on the engine.
+ * that is in use on this node has a backing network on the engine. The view is the swarm's state;
+ * only managers have one.
  */
 public final class NetworkRoutes {
   /** The length of ids as clients print them. */
@@ -83,7 +84,7 @@ public final class NetworkRoutes {
     return lifecycle.activeSwarm();
   }
 
-  /** Serves {@link AsOf} requests with swarm networks only, since engines keep no history. */
+  /** Serves requests for a past state with swarm networks only, since engines keep no history. */
   private Handler withAsOf(ViewHandler past, Handler current) {
     Handler ofView = LimitedReads.filteredRead(gate, gate.withView(past));
     return request ->
@@ -249,7 +250,7 @@ public final class NetworkRoutes {
         : requireNameFree(sent.spec())
             .thenCompose(
                 free ->
-                    new GlobalScopeDrivers(local)
+                    new GlobalScopeDrivers(local) // rejects multi-host plugins
                         .create(request, sent.driver() == null ? "" : sent.driver()));
   }
 

@@ -31,7 +31,7 @@ public final class EngineProxy implements EngineUpstream {
   private static final Logger LOG = LoggerFactory.getLogger(EngineProxy.class);
 
   private final EngineClient client;
-  private final NodeLogins logins;
+  private final NodeLogins logins; // this node's registry credentials
   private final EngineInfoCache engineInfoCache;
 
   private EngineProxy(EngineClient client, NodeLogins logins) {
@@ -40,7 +40,7 @@ public final class EngineProxy implements EngineUpstream {
     this.engineInfoCache = new EngineInfoCache(client);
   }
 
-  /** Creates a proxy for the engine at this address, which need not be running yet. */
+  /** The engine at this address need not be running yet. */
   public static EngineProxy at(ListenAddress address) {
     return at(address, NodeLogins.NONE);
   }
@@ -135,6 +135,7 @@ public final class EngineProxy implements EngineUpstream {
     return any;
   }
 
+  /** Adds a registry login, and downgrades a request that is too new for the engine. */
   @Override
   public RequestHead adaptRequest(RequestHead original, RequestTarget target) {
     RequestHead head = new RegistryLookup(this).withRegistryLogin(original, target);

@@ -47,7 +47,7 @@ public record PromotionRoutes(ManagerGate gate) {
 
   private Handler handler(Mutations.ObjectMutation promotion) {
     Handler handler = Mutations.handlerFor(gate, EntityKind.SERVICE, promotion);
-    return gate.onLeaderWithDryRun(handler, handler);
+    return gate.onLeaderWithDryRun(handler, handler); // a dry run stays on this manager
   }
 
   /** Returns the services of a stack whose canaries await promotion, sorted by name. */
@@ -133,7 +133,7 @@ public record PromotionRoutes(ManagerGate gate) {
 
   private static void requirePromotable(SwarmView view, ServiceId id, PromoteCanaries command) {
     Service service = view.service(id).orElseThrow().value();
-    if (new ServiceDecider(id.value()).decide(service, command)
+    if (new ServiceDecider(id.value()).decide(service, command) // only a check
         instanceof Decision.Refused<ServiceEvent> refused) {
       throw ErrorResponses.of(refused.rejection());
     }

@@ -72,12 +72,7 @@ final class LogPage {
     }
   }
 
-  /**
-   * The lines of a page.
-   *
-   * @param olderCursor the cursor for the next older page; null if there are no older lines
-   * @param readErrors the reason for each task whose log could not be read completely
-   */
+  /** A page, the cursor of the next older one (or null), and why logs could not be read in full. */
   record Lines(
       List<NewestLines.Line> lines, @Nullable Cursor olderCursor, Map<TaskId, String> readErrors) {}
 
@@ -86,7 +81,7 @@ final class LogPage {
   private final String search;
   private final long linesNeeded;
   private final long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
-  private final NewestLines merged;
+  private final NewestLines merged; // drops the oldest lines beyond linesNeeded
   private final Map<TaskId, String> missing = new ConcurrentSkipListMap<>();
 
   LogPage(TaskLogs logs, Cursor before, String search, long limit) {
@@ -108,6 +103,7 @@ final class LogPage {
     List<NewestLines.Line> lines = new ArrayList<>(merged.lines());
     Instant oldest = lines.isEmpty() ? before.time() : lines.getFirst().time();
     int sameTimeCount = (int) lines.stream().filter(line -> line.time().equals(oldest)).count();
+    // Drop the lines at the cursor's time that the client already has.
     for (int i = 0;
         i < before.seen() && !lines.isEmpty() && lines.getLast().time().equals(before.time());
         i++) {

@@ -136,7 +136,7 @@ final class ChartMarks {
     }
   }
 
-  /** Returns the text of an event's deploy mark; empty if the event gets no mark. */
+  /** Returns the text of an event's deploy mark; empty if the application is unchanged. */
   private String deployText(Object event, @Nullable ServiceSpec old) {
     return switch (event) {
       case ServiceEvent.ServiceCreated _ -> "created";

@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 /**
  * Docker's {@code /volumes} routes. {@link VolumeScope} has decided whether a request is for the
  * local Docker Engine, or for the cluster volumes in the view (this manager's copy of the state).
+ * {@link AsOf} asks for a past state, which only cluster volumes have.
  */
 public final class VolumeRoutes {
   private final LocalVolumeRequests local;
@@ -123,6 +124,7 @@ public final class VolumeRoutes {
   }
 
   private static void addVolumes(ObjectNode body, SwarmView view, ApiRequest request) {
+    // Malformed filters get the status 400.
     for (VolumeId id : VolumeLookup.filter(view, new FilterSet(request.filters(400)))) {
       if (VolumeLookup.isVisible(view.shared().volumes().get(id).orElseThrow(), request)) {
         body.withArray("/Volumes", JsonNode.OverwriteMode.NULLS, true).add(VolumeJson.of(view, id));

@@ -44,8 +44,8 @@ public record CauseReport(String subject, String state, String reason, List<Line
   }
 
   /**
-   * Creates the report for a non-empty result of {@link CauseChain#chain}. {@code viewBefore}
-   * returns the view before the event with a given index.
+   * Creates the report for a non-empty chain: an object's last event, followed by its causes.
+   * {@code viewBefore} returns the view before the event with a given index.
    */
   public static CauseReport of(
       SwarmView now,
@@ -53,7 +53,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
       LongFunction<SwarmView> viewBefore,
       SecretMasking masking) {
     LoggedEvent last = chain.getFirst();
-    if (last.recorded().event() instanceof EmptiedEvent) {
+    if (last.recorded().event() instanceof EmptiedEvent) { // retention has removed its content
       return new CauseReport(
           last.kind() + " " + DisplayNames.shortId(last.id()),
           now.isGone(last.persistenceId()) ? "removed" : "",
@@ -196,6 +196,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
     return node.isActive() ? state : state + ", " + node.spec().availability();
   }
 
+  /** Describes the events, newest first; a run of task replacements becomes at most two lines. */
   private static List<Line> lines(
       SwarmView now,
       List<LoggedEvent> chain,

@@ -32,12 +32,11 @@ public final class NeededImages {
   /** The last distinct images up to a revision, the newest first. */
   private record RecentImages(long revision, List<String> images) {}
 
-  private final Function<String, EntityEvents> events;
+  private final Function<String, EntityEvents> events; // by persistence ID
 
   /** Cached, because finding a few distinct images may mean reading thousands of revisions. */
   private final Map<CacheKey, RecentImages> cache = new HashMap<>();
 
-  /** {@code events} returns an entity's events by its persistence id. */
   public NeededImages(Function<String, EntityEvents> events) {
     this.events = events;
   }
@@ -52,6 +51,7 @@ public final class NeededImages {
               Service service = entry.value();
               images.add(service.spec().image());
               images.addAll(recentImages(view, new CacheKey(id, keep), service.revision()));
+              // An unfinished update may still roll back.
               if (service.previousSpec() != null && !service.hasNoOpenUpdate()) {
                 images.add(service.previousSpec().image());
               }

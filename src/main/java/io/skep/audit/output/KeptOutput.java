@@ -86,7 +86,7 @@ public record KeptOutput(
   KeptOutput with(Failure failure, TaskOutput output) {
     boolean first =
         entries.stream()
-            .filter(entry -> entry.failure().spec() == failure.spec()) // Compares hashes.
+            .filter(entry -> entry.failure().spec() == failure.spec()) // hashes of the task specs
             .noneMatch(
                 entry ->
                     Duration.between(time(entry), failure.time()).abs().compareTo(SERIES_GAP) < 0);

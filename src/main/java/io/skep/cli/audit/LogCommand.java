@@ -166,6 +166,7 @@ public final class LogCommand implements Callable<Integer> {
     }
     boolean isComplete = true;
     long previousIndex = 0;
+    // Serves each piece through a local API socket, so that it is read like a swarm.
     try (ArchiveServer server = ArchiveServer.load()) {
       for (Piece piece : pieces) {
         if (piece.lastIndex() > afterIndex
@@ -286,7 +287,7 @@ public final class LogCommand implements Callable<Integer> {
                 end.index(), end.time(), PastMoment.since(since, startClock)));
   }
 
-  /** Expands the ID of a whole-stack command, which has an "@", to its request IDs. */
+  /** Expands an ID with "@", which names a command on a whole stack, to the IDs of its requests. */
   private static String expandRequestId(ApiClient apiClient, String id) {
     return id.indexOf('@') < 0
         ? id
@@ -298,10 +299,7 @@ public final class LogCommand implements Callable<Integer> {
             .collect(Collectors.joining(","));
   }
 
-  /**
-   * Reads to the stream's end, and advances {@link #afterIndex} so that the next call resumes
-   * there.
-   */
+  /** Reads to the stream's end; advances {@link #afterIndex}, so that the next call resumes. */
   private void read(ApiClient apiClient) {
     try (Response response = apiClient.open(reveal.applyTo(path()))) {
       hasConnected = true;

@@ -183,6 +183,7 @@ final class DeploymentWatch {
                 deployment.path("stack").asText(),
                 outcome,
                 deployment.has("reason") ? ": " + deployment.path("reason").asText() : ""));
+    // Each problem is a step that could not be completed.
     deployment.path("problems").forEach(each -> out.println("Abandoned: " + each.asText()));
     deployment
         .path("keptVolumes")

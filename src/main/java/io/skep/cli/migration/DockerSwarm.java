@@ -104,6 +104,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
         ReturnPlan.of(old, saved.scope(), current.withNodes(readyNodes), saved.doubts());
     plan.replicas().keySet().forEach(service -> scale(old, service, 0));
     plan.replicas().keySet().forEach(service -> removeTasks(old, service));
+    // Other services, whose restart policy would treat the migration's stop as final.
     SortedMap<String, Long> toReset = plan.servicesToReset(old, current);
     toReset.keySet().forEach(service -> resetTasks(old, service));
     toReset.keySet().removeIf(service -> isGlobal(old, service));
@@ -150,7 +151,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
     return Objects.requireNonNull(saved.services().get(service)).spec().isGlobal();
   }
 
-  /** Scales services up, and records in the plan those with too few wanted or started tasks. */
+  /** Scales services up, and notes in the plan those that Docker Swarm gives too few tasks. */
   private void scaleUp(Inventory saved, SortedMap<String, Long> replicas, ReturnPlan plan) {
     // Scale twice, so that the previous spec, which a rollback restores, also has all replicas.
     for (int update = 0; update < 2; update++) {
@@ -163,7 +164,7 @@ record DockerSwarm(ApiClient engine, Progress progress) {
               .filter(
                   service ->
                       tasks.getOrDefault(serviceId(saved, service), List.of()).stream()
-                              .filter(task -> task.wanted() || task.started())
+                              .filter(task -> task.wanted() || task.started()) // wanted: should run
                               .map(Inventory.Task::slot)
                               .distinct()
                               .count()

@@ -47,7 +47,7 @@ final class RoleChange implements AutoCloseable {
    * {@code rejoin} when the node has left the group but should be a manager.
    */
   synchronized void start(SwarmManager self, Runnable rejoin) {
-    if (!stateFile.current().member() || isMissingFromGroup(self)) {
+    if (!stateFile.current().member() || isMissingFromGroup(self)) { // member(): of the Raft group
       threads.add(
           groupJoin.joinInBackground(
               stateFile::current,
@@ -61,7 +61,7 @@ final class RoleChange implements AutoCloseable {
     var _ = self.whenRemoved().thenRun(() -> awaitPromotion(rejoin));
   }
 
-  /** Whether this manager's Raft log omits it, as after a crash during its demotion. */
+  /** Whether the group in this node's Raft log omits the node, as after a crash in a demotion. */
   private boolean isMissingFromGroup(SwarmManager self) {
     var members = self.system().raftGroup().members();
     String id = stateFile.current().nodeId().value();

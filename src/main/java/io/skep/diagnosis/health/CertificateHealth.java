@@ -23,13 +23,12 @@ public final class CertificateHealth {
     WORKER_TOKEN,
     /** For a manager that has not joined the Raft group yet. */
     MANAGER_TOKEN,
-    OWN_KEY,
+    OWN_KEY, // signs its own certificate with the swarm's CA key
     EXTERNAL_CA
   }
 
   private CertificateHealth() {}
 
-  /** The problem and its remedy; empty if there is none. */
   public static Optional<String> message(ExaminedNode node, Instant now) {
     Credentials credentials = node.credentials();
     return message(

@@ -50,7 +50,7 @@ public final class HostFindings {
     return new NetworkReport(
         1,
         faults,
-        report.unchecked().stream()
+        report.unchecked().stream() // why firewalls were not probed
             .map(why -> finding(node, why, "compare its rules with " + FIREWALL_DOCS))
             .toList(),
         report.oldNetworks().stream().map(network -> oldLayout(node, id, network)).toList());
@@ -72,7 +72,7 @@ public final class HostFindings {
             : onNode(node, blocked.command()));
   }
 
-  /** Explains how to convert a network with the old layout: its gateway is on the host. */
+  /** Explains how to convert a network with Skep 0.2.0's layout: its gateway is on the host. */
   private static NetworkFault oldLayout(String node, NodeId id, OldNetwork network) {
     StringBuilder problem = new StringBuilder("network " + network.name() + " has the old layout");
     List<String> steps = new ArrayList<>();

@@ -15,10 +15,8 @@ import java.util.regex.Pattern;
  * The settings of the Cassandra journal, documented under {@code skep.cassandra} in {@code
  * reference.conf}.
  *
- * @param contactPoints host and port of some Cassandra nodes
  * @param datacenter the local datacenter, whose nodes are contacted
- * @param keyspace the keyspace with the tables; each swarm needs its own
- * @param createSchema whether to create a missing keyspace and missing tables
+ * @param keyspace each swarm needs its own
  * @param replicationFactor the number of replicas in the datacenter, for a new keyspace
  * @param requireSync whether to refuse a cluster that acknowledges writes before they are on disk
  * @param credentialsFile the file with user name and password; if empty, they come from the
@@ -142,7 +140,6 @@ public record CassandraConfig(
         maxQueuedBytes);
   }
 
-  /** Cassandra's addresses, for messages. */
   public String description() {
     return "Cassandra at " + String.join(", ", contactPoints);
   }

@@ -48,13 +48,11 @@ final class EntryApplier {
         .map(row -> TermOpened.read(row.body().payload().encrypted()));
   }
 
-  /** Reloads the state from the store after it was reopened. */
   void reload() {
     heads.clear();
     state = store.state();
   }
 
-  /** Replaces the store with a checkpoint that is ahead of it. */
   void install(Path checkpoint) throws IOException {
     store.replaceBy(checkpoint);
     reload();
@@ -137,7 +135,7 @@ final class EntryApplier {
       }
       return switch (operation) {
         case Operation.WriteEvents write -> write(write);
-        case Operation.SkipSequenceNrs skip -> skip(skip);
+        case Operation.SkipSequenceNrs skip -> skip(skip); // those of rejected events
         case Operation.DeleteEvents delete -> delete(delete);
         case Operation.EmptyEvents empty -> empty(empty);
         case Operation.RemoveEvents remove -> remove(remove);

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ImageSender implements NodeWork<ImageNeed> {
   private static final Logger LOG = LoggerFactory.getLogger(ImageSender.class);
+  // A forecast predicts the nodes of an update's new tasks.
   private static final Duration FORECAST_TIMEOUT = Duration.ofSeconds(10);
 
   @Override
@@ -51,7 +52,7 @@ public final class ImageSender implements NodeWork<ImageNeed> {
     return !job.isStopped() && need.causeIndex(job.view()).isPresent();
   }
 
-  /** Runs one delivery of the image, and records the outcome. */
+  /** Runs one delivery, unless the need is gone (has no causing event), and records the outcome. */
   static void deliver(ImageNeed need, NodeJob job) {
     SwarmView view = job.view();
     long startNanos = job.nanoTime();
@@ -72,11 +73,11 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                         error -> recordOutcome(distributor, need, error, distributor.meta(cause))));
   }
 
-  /** Records the outcome ("" is success). If that fails, the delivery runs again. */
+  /** Records the outcome ("" is success). If recording fails, the delivery runs again. */
   private static void recordOutcome(
       ImageDistributor distributor, ImageNeed need, String error, Meta meta) {
     NodeJob job = distributor.job();
-    Term term = job.term();
+    Term term = job.term(); // the leader's context for its Raft term
     switch (need) {
       case ImageNeed.OfDeployment it ->
           job.join(term.commandsWithTimeout().deployment(it.id(), it.resultCommand(error), meta));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The labels of a job that backs up local volumes. Skep does not inspect the backup: it runs the
- * job on the node that has the data, and trusts an exit code of 0.
+ * job on the node that has the data, and trusts an exit code of 0. A slot is a service's replica.
  */
 public final class BackupLabels {
   /** If {@code true}, a completed run counts as a backup of the job's read-only volumes. */
@@ -23,7 +23,7 @@ public final class BackupLabels {
   /** On a restore's one-off task: the slot whose volumes it restores, such as {@code db.1}. */
   public static final String RESTORES = "io.skep.run.restores";
 
-  /** The environment variable with the volume data's creation time, equal for all its backups. */
+  /** The environment variable with the time when the data began; the same for all their backups. */
   public static final String DATA_SINCE = "SKEP_DATA_SINCE";
 
   /** A restore's environment variable that is {@code true} if the slot still has its data. */

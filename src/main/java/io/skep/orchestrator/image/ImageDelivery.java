@@ -37,8 +37,8 @@ public final class ImageDelivery {
   private static final int MAX_TRANSFERS_PER_SENDER = 4;
 
   /**
-   * The score of a failure that a node caused; a transient failure scores 1. A sender gets two such
-   * attempts per receiver, because its second attempt reads the image in another way.
+   * The score of a failure that a node caused; a transient failure scores 1. The limits below give
+   * a sender two attempts per receiver, because the second attempt reads the image in another way.
    */
   private static final int FAULT_SCORE = 3;
 
@@ -118,7 +118,7 @@ public final class ImageDelivery {
     }
   }
 
-  /** Returns the next step. Nodes that are down neither send nor receive the image. */
+  /** Returns the next step: query the targets, find a sender, send, and ensure a second copy. */
   public Step next(SwarmView view) {
     if (needsPause) {
       needsPause = false;

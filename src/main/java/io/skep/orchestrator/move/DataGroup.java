@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 /**
  * The slots (replica positions, such as {@code db.1}) on one node that share local volumes, and so
  * can only move to another node together. A slot's <em>home</em> is the record of which node has a
- * volume that the slot writes to; a volume's <em>source</em> is its name in the spec.
+ * volume that the slot writes to; a volume's <em>source</em> is its name in the spec, which may be
+ * a template; its <em>users</em> are the slots that have mounted it.
  *
  * @param uses each pair of a slot and a volume or host path that it mounts
  * @param written the volumes that some slot writes to; the others are only read
@@ -58,6 +59,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                     .forEach(
                         (slot, data) ->
                             data.homes().stream()
+                                // A host that rejoins gets a new node ID.
                                 .filter(home -> local.currentNode(home).equals(node))
                                 .forEach(home -> addHome(view, service, slot, home, all))));
     for (TaskId id : new TreeSet<>(view.tasksOn(node))) {
@@ -108,6 +110,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         .filter(node -> view.node(node).isPresent());
   }
 
+  /** Adds a home's volumes; a host path or unexpanded template only if the spec still mounts it. */
   private static void addHome(
       SwarmView view, String service, long slot, Home home, List<DataGroup> all) {
     Optional<TaskSpec> spec = service(view, service).map(it -> it.spec().taskTemplate());

@@ -45,9 +45,8 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   /** How long a command waits for a cluster volume; limited because a user is waiting. */
   private static final Duration VOLUME_TIMEOUT = Duration.ofMinutes(2);
 
-  private final Function<TaskId, Duration> leaseLeft;
+  private final Function<TaskId, Duration> leaseLeft; // until its client counts as disconnected
 
-  /** Takes a function that returns how long a task's client still counts as connected. */
   public OneOffPlanner(Function<TaskId, Duration> leaseLeft) {
     this.leaseLeft = leaseLeft;
   }
@@ -61,7 +60,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   public Plan plan(SwarmView view, ServiceId owner, Instant now) {
     List<PlannedCommand> commands = new ArrayList<>();
     List<Instant> deadlines = new ArrayList<>();
-    int retainable = MAX_RETAINED;
+    int retainable = MAX_RETAINED; // finished tasks; the loop meets the newest first
     for (TaskId id : OneOffs.of(view, owner)) {
       Versioned<Task> entry = view.task(id).orElseThrow();
       Task task = entry.value();
@@ -76,6 +75,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
         }
         deadlines.add(end);
       }
+      // Remove the task when its client, its service or its retention time is gone.
       Instant removeAt = null;
       if (needsClient(task)) {
         removeAt = now.plus(leaseLeft.apply(id));

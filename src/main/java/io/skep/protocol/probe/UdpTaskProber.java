@@ -54,10 +54,10 @@ public final class UdpTaskProber implements TaskProber {
 
   private final LongSupplier nanoClock;
   private final Map<String, Host> hosts = new HashMap<>();
-  private final Map<Long, PendingProbe> pending = new HashMap<>();
+  private final Map<Long, PendingProbe> pending = new HashMap<>(); // by nonce
   private final SecureRandom random = new SecureRandom();
   private @Nullable DatagramChannel channel;
-  private @Nullable ClosedPorts closedPorts;
+  private @Nullable ClosedPorts closedPorts; // reads ICMP "port unreachable" messages
 
   public UdpTaskProber(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;

@@ -27,7 +27,7 @@ final class IncomingImage {
   /** How many local images are searched for layers that the new image shares. */
   private static final int MAX_COMPARED_IMAGES = 40;
 
-  private final DockerExchange exchange;
+  private final DockerExchange exchange; // exports and loads this engine's images
   private final EngineImageApi engine;
   private final DockerExchange.Store store;
   private final PinnedImage image;
@@ -61,7 +61,7 @@ final class IncomingImage {
     JsonNode parsedConfig = ImageDocuments.JSON.readTree(config);
     Platform imagePlatform =
         new Platform(parsedConfig.path("architecture").asText(), parsedConfig.path("os").asText());
-    if (!imagePlatform.asConstraint().matches(store.platform())) {
+    if (!imagePlatform.asConstraint().matches(store.platform())) { // lenient for 32-bit images
       throw new IOException(
           "the image is built for %s, and the node is %s"
               .formatted(imagePlatform.format(), store.platform().format()));

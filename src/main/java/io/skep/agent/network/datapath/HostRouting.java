@@ -39,7 +39,7 @@ public final class HostRouting {
   /** The table with the routes to other nodes. The reply table of node N is this plus N. */
   private static final int TABLE_BASE = 530_000;
 
-  /** The single reply table of release 0.2.0, which chose the receiving node with nftables. */
+  /** The single reply table of Skep 0.2.0, which chose the receiving node with nftables. */
   private static final int LEGACY_TABLE = 10_000;
 
   private static final String LEGACY_NFT_TABLE = "netdev skep";
@@ -110,7 +110,7 @@ public final class HostRouting {
   }
 
   private void addMeshEntries(VxlanDevice mesh, int device, boolean ipv6, int priority) {
-    int mtu = ipv6 || mesh.mtu() == mesh.deviceMtu() ? 0 : mesh.mtu();
+    int mtu = ipv6 || mesh.mtu() == mesh.deviceMtu() ? 0 : mesh.mtu(); // 0: the device's MTU
     for (String neighbour : mesh.neighbours().keySet()) {
       if (neighbour.contains(":") != ipv6) {
         continue;

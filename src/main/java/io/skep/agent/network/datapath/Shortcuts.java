@@ -59,6 +59,7 @@ public final class Shortcuts {
       changed = isChanged();
       possiblyChanged = false;
     }
+    // If the write fails and the links have changed, retry; otherwise fall back to the guards.
     for (int attempt = 1; changed || !desired.equals(requested); attempt++) {
       String errors = write(desired);
       String next =

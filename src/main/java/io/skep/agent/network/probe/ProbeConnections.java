@@ -89,7 +89,7 @@ final class ProbeConnections implements Closeable {
     }
   }
 
-  /** Retries a bind, as a process being spawned briefly holds copies of the previous sockets. */
+  /** Retries a bind: a child process that is starting briefly holds copies of closed sockets. */
   static <T> T retryBind(ProbeNamespace.Opener<T> binding) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -34,12 +34,7 @@ public final class ProbeResponder implements AutoCloseable {
     this.processes = processes;
   }
 
-  /**
-   * Starts to answer.
-   *
-   * @param local the address at which other nodes reach this host; empty for any
-   * @param processes the processes of this node's tasks, by task ID
-   */
+  /** Starts to answer on the address {@code local} (empty for any). Processes are by task ID. */
   public static ProbeResponder start(
       String local, int vxlanPort, Supplier<Map<String, ContainerProcess>> processes)
       throws IOException, InterruptedException {
@@ -61,9 +56,9 @@ public final class ProbeResponder implements AutoCloseable {
   }
 
   /**
-   * Builds the nftables table. It gives responses the VXLAN port back before conntrack sees them.
-   * It drops a firewall's ICMP errors for that port, as they would make the host seem to have
-   * rebooted.
+   * Builds the nftables table, which recognizes probes by their magic number. It restores the VXLAN
+   * port in responses before conntrack sees them. It drops a firewall's ICMP errors for that port,
+   * as they would make the host seem to have rebooted.
    */
   private static String table(int vxlanPort, int socketPort) {
     return """
@@ -81,7 +76,7 @@ public final class ProbeResponder implements AutoCloseable {
         .formatted(vxlanPort, socketPort, TaskProbe.MAGIC);
   }
 
-  /** Lazy, because the process that answers while the daemon is down sets up logging late. */
+  /** Lazy: the helper process that answers while the Skep daemon is down sets up logging late. */
   private static Logger log() {
     return LoggerFactory.getLogger(ProbeResponder.class);
   }
