@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The agent's side of its session with the leader's dispatcher: registers the node, checks the
- * order of assignments, and resends task reports until they are stored. Not thread-safe; used by
- * one actor only.
+ * order of assignments (lists of the node's tasks, either complete or only the changes), and
+ * resends task status reports until they are stored. Not thread-safe; used by one actor only.
  */
 final class DispatcherSession {
   private final NodeId node;
@@ -26,7 +26,7 @@ final class DispatcherSession {
   private final ReportQueue reports;
   private @Nullable ActorRef<DispatcherMessage> dispatcher;
   private @Nullable NodeDescription description;
-  private long term;
+  private long term; // the latest Raft term of a leader
   private long generation; // the sequence number of the last assignments
   private boolean registered;
   private boolean leaving;
@@ -75,7 +75,6 @@ final class DispatcherSession {
     connect(null);
   }
 
-  /** Tells the dispatcher that the daemon stops for a restart. */
   void notifyStopping() {
     ActorRef<DispatcherMessage> target = dispatcher;
     if (target != null && !leaving) {
@@ -141,7 +140,6 @@ final class DispatcherSession {
     return !leaving;
   }
 
-  /** Tells the managers that their network state has been applied on this node. */
   void networksApplied(ContainerNetworks.AppliedState state) {
     ActorRef<DispatcherMessage> target = dispatcher;
     if (target != null) {
@@ -156,7 +154,8 @@ final class DispatcherSession {
    */
   void heartbeat(Instant now, List<NodeCondition> conditions, boolean isAlive) {
     ActorRef<DispatcherMessage> target = dispatcher;
-    // A node that rejects its leader must not count as down, or its tasks would run twice.
+    // LEADER_BEHIND: the node ignores a leader that lacks events which the node has acted on. Such
+    // a node must not count as down, or its tasks would run twice.
     boolean rejectsLeader =
         conditions.stream().anyMatch(each -> NodeCondition.Type.LEADER_BEHIND.is(each.type()));
     if (target != null && (registered || rejectsLeader) && isAlive) {

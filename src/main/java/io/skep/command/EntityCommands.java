@@ -61,25 +61,25 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Sends commands to entities through the {@link EntityRouter} of this leader. A result arrives once
- * the <i>view</i> (this manager's copy of the swarm state) shows the command's events.
+ * Sends commands to entities (the event-sourced actors of the swarm's objects) through the {@link
+ * EntityRouter} of this leader. A result arrives once the <i>view</i> (this manager's copy of the
+ * swarm state) shows the command's events.
  *
  * <p>A command that depends on other objects, such as on a name or a port being free, goes through
  * {@link AdmissionControl}, and holds its locks until its outcome is known, even after a timeout.
  */
 public final class EntityCommands implements Commands {
-  /** The entity id of the cluster object, of which there is only one. */
   private static final String SWARM_ID = "swarm";
 
   private final ActorRef<EntityRouter.Message> router;
-  private final CreationFastPath creationFastPath;
+  private final CreationFastPath creationFastPath; // creates a service without its actor
   private final PendingResults pendingResults;
   private final CommandContext commandContext;
-  private final Quorum quorum;
+  private final Quorum quorum; // tells whether a majority of managers responds
   private final AdmissionControl admission;
   private final Quota quota;
   private final AddressReservations addresses;
-  private final Acknowledgements acknowledgements;
+  private final Acknowledgements acknowledgements; // batches event subscribers' acks
   private final UnaryOperator<CompletableFuture<CommandResult>> timeoutPolicy;
 
   private EntityCommands(
@@ -106,12 +106,10 @@ public final class EntityCommands implements Commands {
   }
 
   /**
-   * Creates commands that wait for their outcome without a timeout. Controllers that derive the
-   * next command from the view need this: after a timeout, a command could still be executed in
-   * addition to the one that replaced it.
-   *
-   * @param pendingResults completed when the router stops
-   * @param maxWaiting how many commands may wait for one lock; further ones fail as unavailable
+   * Creates an instance whose commands never time out. Controllers that derive the next command
+   * from the view need this: a timed-out command could still be executed in addition to the one
+   * that replaced it. Beyond {@code maxWaiting} commands that wait for one lock, further ones fail.
+   * {@code pendingResults} are completed when the router stops.
    */
   public static EntityCommands withoutTimeout(
       ActorRef<EntityRouter.Message> router,
@@ -315,7 +313,7 @@ public final class EntityCommands implements Commands {
 
   @Override
   public CompletionStage<CommandResult> recordRetention(HistoryEvent event, Meta meta) {
-    return event instanceof HistoryRemoved
+    return event instanceof HistoryRemoved // erases event content; the other events archive it
         ? route(EntityKind.HISTORY, event.entityId(), event, meta)
         : ifSupported(
             Feature.ARCHIVE, () -> route(EntityKind.HISTORY, event.entityId(), event, meta));

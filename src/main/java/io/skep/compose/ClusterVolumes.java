@@ -32,7 +32,7 @@ final class ClusterVolumes {
       String name = project.fullName(declared);
       if (declared.get("external").flag()) {
         declared.get(KEY).ignore("the volume is external");
-        declared.markHandled();
+        declared.markHandled(); // suppresses warnings about its unread keys
         continue;
       }
       VolumeSpec spec =
@@ -88,7 +88,6 @@ final class ClusterVolumes {
         isBlock ? new AccessMode.BlockVolume() : null);
   }
 
-  /** Returns the value, which must be one of the choices; the first choice is the default. */
   private static String choice(Value value, String... choices) {
     return Objects.requireNonNullElse(value.oneOf(choices), choices[0]);
   }

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * The stack that results from converting a Compose or stack file, given as its model (normalized
- * JSON). There is a warning for each key that has no effect, or an unexpected one.
+ * JSON). There is a warning for each key that has no effect, or an unexpected effect. The
+ * interpretation says in which format the file was read, and why.
  */
 public record ComposeStack(
     StackSpec spec, List<String> warnings, StackInterpretation interpretation) {
@@ -101,7 +102,7 @@ public record ComposeStack(
     findings.throwIfRefused(null);
   }
 
-  /** Whether a deployed service has a trait that only Skep 0.3.0's Compose format gives it. */
+  /** Whether a deployed service has a trait that only Skep 0.3.0's Compose format produces. */
   private static boolean hasLegacyTraits(String stack, JsonNode model, DeployedStack deployed) {
     Function<FileFormat, List<StackService>> convert =
         format -> {

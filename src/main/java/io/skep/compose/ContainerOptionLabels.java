@@ -69,7 +69,7 @@ final class ContainerOptionLabels {
     put(ContainerOption.PULL, policy, normalized);
   }
 
-  /** Sets the exposed ports, which open nothing but tell proxies like Traefik the port. */
+  /** Sets the exposed ports, which open nothing but tell proxies like Traefik where to connect. */
   private void readExposedPorts(Project project, Value service) {
     Value list = service.get("expose");
     Set<String> ports = new LinkedHashSet<>();
@@ -88,7 +88,7 @@ final class ContainerOptionLabels {
     if ((project.usesV05Rules() || !service.get("labels").isBlank())
         && service.get("network_mode").isBlank()) {
       // Also expose the targets of published ports, because the engine does not see the routing
-      // mesh. Skep 0.4.0 did so only for services with labels, but some proxies use variables.
+      // mesh. Skep 0.4.0 did so only for labelled services, but some proxies are configured by env.
       for (Value port : service.get("ports").items()) {
         ports.add(
             port.get("target").count()
@@ -108,7 +108,6 @@ final class ContainerOptionLabels {
     put(option, value, value.text());
   }
 
-  /** Sets an option, unless the text is empty. */
   void put(ContainerOption option, Value origin, String text) {
     if (option.isValidValue(text)) {
       values.put(option, text);

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Converts the {@code depends_on} keys of a Compose file into an acyclic graph. */
+/**
+ * Converts the {@code depends_on} keys of a Compose file into an acyclic graph. A {@link Value} is
+ * a node of the file; its {@code refuse} reports an error, and its {@code ignore} a warning.
+ */
 final class Dependencies {
   private static final int MAX_EDGES = 10_000;
 
@@ -56,12 +59,10 @@ final class Dependencies {
     return List.copyOf(graph.getOrDefault(service.key(), Map.of()).values());
   }
 
-  /** Whether another service waits for this one to complete. */
   boolean mustComplete(Value service) {
     return completionRequired.contains(service.key());
   }
 
-  /** Whether another service waits for this one to be healthy. */
   boolean mustBeHealthy(Value service) {
     return healthRequired.contains(service.key());
   }
@@ -76,7 +77,7 @@ final class Dependencies {
 
   /** The edges implied by links, and by shared namespaces or volumes (with restart: true). */
   private Stream<Edge> impliedEdges(Value service) {
-    if (!project.isCompose()) {
+    if (!project.isCompose()) { // a stack file
       return Stream.empty();
     }
     return Stream.concat(
@@ -115,7 +116,7 @@ final class Dependencies {
           case "service_completed_successfully" -> Condition.COMPLETED;
           case null, default -> Condition.STARTED;
         };
-    // Ignore restart on a link: Compose sets it by itself, and the author did not ask for it.
+    // Ignore restart for a linked service: Compose sets it there without the author asking for it.
     boolean restart =
         entry.get("restart").flag()
             && !(condition == Condition.STARTED && service.listContains("links", entry.key()));

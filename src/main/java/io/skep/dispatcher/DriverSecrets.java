@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds the values from secret driver plugins to task assignments. Nothing waits for a driver: the
  * task is sent immediately, and again when the values arrive. A value belongs to one task, and is
- * kept in memory only until the task has its container. "Payloads" are the contents of all its
- * secrets and configs. Not thread-safe; owned by the dispatcher.
+ * kept in memory only until the task has its container. "Payloads" are the contents of all of a
+ * task's secrets and configs. Not thread-safe; owned by the dispatcher.
  */
 final class DriverSecrets {
   /** The drivers have answered for a task. Carries no values, because messages may be logged. */
@@ -109,7 +109,7 @@ final class DriverSecrets {
   private Optional<Task> taskNeedingValues(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
-        .filter(Task::isRunnable)
+        .filter(Task::isRunnable) // should run, and has not ended
         .filter(
             task ->
                 task.lacksContainer()
@@ -145,7 +145,6 @@ final class DriverSecrets {
         lostSecrets.stream().filter(id -> taskNeedingValues(view, id).isEmpty()).toList());
   }
 
-  /** Cancels all calls, when this node stops being the leader. */
   void close() {
     calls.values().forEach(SecretDriverCalls::cancel);
     calls.clear();

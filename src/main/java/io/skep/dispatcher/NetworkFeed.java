@@ -63,8 +63,7 @@ public final class NetworkFeed {
   private NetworkFeed() {}
 
   /**
-   * Whether nodes need network state at all: a service has an address, or a user-defined overlay
-   * network exists.
+   * Whether nodes need network state: a service has an address, or a user-defined overlay exists.
    */
   static boolean isNeeded(SwarmView view) {
     SharedObjects shared = view.shared();
@@ -145,7 +144,7 @@ public final class NetworkFeed {
                   });
         }
         case SWARM -> {
-          // A swarm can adopt a release's new default behavior; task aliases depend on this one.
+          // Task aliases depend on whether the swarm has switched to this newer default behavior.
           if (before.hasAdopted(Default.COMPOSE_CONTAINERS)
               != after.hasAdopted(Default.COMPOSE_CONTAINERS)) {
             tasks.addAll(after.tasks().keySet());
@@ -180,6 +179,7 @@ public final class NetworkFeed {
         id ->
             builder.add(
                 id.value(), service(before, id), service(after, id), builder.services::add));
+    // Unhealthy tasks of a Compose service get traffic while it has no healthy task.
     tasks.addAll(UnreadyTasks.affectedBy(before, after, tasks));
     tasks.forEach(
         id -> builder.add(id.value(), task(before, id), task(after, id), builder.tasks::add));
@@ -255,7 +255,7 @@ public final class NetworkFeed {
             number.get(),
             node.isDown() || disconnected,
             orEmpty(description == null ? null : description.tunnelKey()),
-            node.isOutOfReach(),
+            node.isOutOfReach(), // not responding, or its address has changed
             view.supports(Feature.HOST_MTU) ? NodeDescription.mtu(description) : 0));
   }
 

@@ -30,8 +30,8 @@ import java.util.TreeMap;
 
 /**
  * One call to the CSI driver of a cluster volume, with the volume and its decrypted secrets, all
- * from one snapshot (view) of the swarm, in which {@code version} is the volume's last log index.
- * Mounts and unmounts run on a node; the other steps run on the leader.
+ * from one snapshot (view) of the swarm. {@code version} is the log index of the volume's last
+ * change. Mounts and unmounts run on a node; the other steps run on the leader.
  */
 public record DriverRequest(VolumeCall call, Volume volume, long version, Secrets secrets) {
 
@@ -73,7 +73,7 @@ public record DriverRequest(VolumeCall call, Volume volume, long version, Secret
     return new VolumeHandle(
         call.volume(),
         volume.spec().driver(),
-        Objects.requireNonNull(volume.info(), "it was created"),
+        Objects.requireNonNull(volume.info(), "it was created"), // info: what the driver returned
         volume.mode(),
         call.node() == null ? Map.of() : attachment().context(),
         secretValues);

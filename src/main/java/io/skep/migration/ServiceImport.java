@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Plans the import of Docker Swarm's services into Skep, so that each starts on the hosts with its
- * data, and after the databases that it uses.
+ * data, and after the databases that it uses. In a whole-swarm import, the old swarm has stopped;
+ * in a host-by-host import, it keeps running. A service has "ended" if it will get no more tasks.
  */
 final class ServiceImport {
   private final Inventory source; // the objects of the Docker Swarm
@@ -41,7 +42,7 @@ final class ServiceImport {
     this.dependencies = new StartDependencies(source, this::isGoingToRun);
   }
 
-  /** Whether other services may wait for it. In a whole-swarm import, not if it lacks tasks. */
+  /** Whether others may wait for it. In a whole-swarm import, all its replicas must run. */
   private boolean isGoingToRun(Inventory.Service service) {
     long replicas = service.spec().replicas().orElse(1L);
     return replicas > 0
@@ -76,7 +77,6 @@ final class ServiceImport {
         .flatMap(each -> slotHosts(each.getValue()).dataToLocate());
   }
 
-  /** Finds the host that has the data of each replica (slot). */
   SlotHosts slotHosts(Inventory.Service service) {
     return new SlotHosts(source, target, scope, service, ServiceCopy.of(service, source));
   }
@@ -136,7 +136,7 @@ final class ServiceImport {
               .formatted(service.liveSlots()));
     }
     if (!hosts.isEmpty()
-        && !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely)
+        && !(DataPolicy.of(spec) instanceof DataPolicy.MoveFreely) // tasks may leave their data
         && DataHosts.validate(spec).isEmpty()) {
       spec = spec.withLabel(DataHosts.LABEL, DataHosts.labelValue(hosts));
       notes.add(describeHosts(hosts));

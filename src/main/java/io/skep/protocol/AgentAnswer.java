@@ -68,7 +68,7 @@ public sealed interface AgentAnswer
 
   record Done() implements AgentAnswer {}
 
-  /** The volumes, paths, containers and ports of the query that the host has. */
+  /** Those of the queried volumes, paths, containers and ports that the host has. */
   record Found(Inventory inventory) implements AgentAnswer {}
 
   /** The result of stopping or starting a container; {@code error} is empty on success. */
@@ -86,10 +86,9 @@ public sealed interface AgentAnswer
 
   /**
    * The result of a step in moving volumes to another node: putting the copies in place, renaming
-   * the old volumes, or discarding the copies. A transient failure is {@link Unable} instead.
-   *
-   * @param error empty on success
-   * @param setAside the backup names under which earlier data is kept, by the volume's real name
+   * the old volumes, or discarding the copies. {@code error} is empty on success; a transient
+   * failure is {@link Unable} instead. {@code setAside} maps volumes to the backups of their old
+   * data.
    */
   record VolumesChanged(String error, Map<String, String> setAside) implements AgentAnswer {
     public VolumesChanged {
@@ -110,7 +109,7 @@ public sealed interface AgentAnswer
 
   record Output(TaskOutput output) implements AgentAnswer {}
 
-  /** The result of pulling or keeping an image: whether the node has the image now. */
+  /** The result of pulling or retaining an image; {@code there} is whether the node has it now. */
   record Pulled(boolean there) implements AgentAnswer {}
 
   /** The requested images that the node has. */
@@ -127,7 +126,7 @@ public sealed interface AgentAnswer
   record VolumeWork(String error) implements AgentAnswer {}
 
   /**
-   * The node is ready for the probes of a network check.
+   * The node is ready for the probes (test packets) of a network check.
    *
    * @param check identifies the check in further requests; a later check, perhaps by another
    *     leader, ends this one
@@ -153,11 +152,9 @@ public sealed interface AgentAnswer
   }
 
   /**
-   * The final report of a network check.
-   *
-   * @param heard the IDs of the nodes whose probes have arrived
-   * @param encryption the result for encrypted networks; null from daemons that do not check them
-   * @param ended the names of the tasks that have stopped during the check
+   * The final report of a network check: the IDs of the nodes whose probes were {@code heard}, the
+   * result for encrypted networks (null from daemons that do not check them), and the names of the
+   * tasks that have {@code ended} during the check.
    */
   record PathsClosed(
       List<String> heard,
@@ -190,7 +187,7 @@ public sealed interface AgentAnswer
    * Where connections to a published port go.
    *
    * @param here the addresses of tasks on this node
-   * @param nodes the routing mesh numbers of the other nodes that run tasks
+   * @param nodes the other nodes that run tasks, by their numbers in the routing mesh
    * @param withoutAddress whether the node has none of the addresses on which the port is published
    */
   record PortRoutes(
@@ -205,10 +202,8 @@ public sealed interface AgentAnswer
   }
 
   /**
-   * Whether a node can take part in encrypted networks.
-   *
-   * @param missing describes what the node is missing for encryption; empty if nothing
-   * @param heard the IDs of the nodes whose packets reach its port for encrypted traffic
+   * Whether a node can take part in encrypted networks: what it is {@code missing}, if anything,
+   * and the IDs of the nodes whose packets were {@code heard} at its port for encrypted traffic.
    */
   record Encryption(String missing, List<String> heard) {
     public Encryption {

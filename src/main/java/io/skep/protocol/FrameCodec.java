@@ -128,7 +128,7 @@ public final class FrameCodec {
       case Frame.Role each -> Stream.of(each.role());
       case Frame.Logs each -> Stream.of(each.id(), each.task(), each.options());
       case Frame.LogsEnd each -> Stream.of(each.id());
-      case Frame.Tunnel each -> Stream.of(each.id(), each.manager());
+      case Frame.Tunnel each -> Stream.of(each.id(), each.manager()); // relays the Docker API
       // A request or response of a later release is decoded as null.
       case Frame.Ask _, Frame.Answer _ -> Stream.empty();
       case Frame.Heartbeat _,
@@ -142,7 +142,7 @@ public final class FrameCodec {
           Frame.Managers _,
           Frame.Cell _, // assigns a gossip group
           Frame.StandBy _, // requests standby sessions with the other managers
-          Frame.Clocks _ ->
+          Frame.Clocks _ -> // lists the nodes with skewed clocks
           Stream.empty();
     };
   }

@@ -13,13 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Queries on the networks and published ports in a service spec. */
+/** Queries on a service's networks and published ports. {@link SharedObjects} has all networks. */
 public final class Endpoints {
   private static final long MAX_PORT = 65_535;
 
   private Endpoints() {}
 
-  /** Returns the networks that the service's tasks are attached to, as in the spec. */
   public static List<NetworkAttachment> networks(ServiceSpec spec) {
     TaskSpec task = spec.taskTemplate();
     List<NetworkAttachment> taskNetworks = task == null ? null : task.networks();
@@ -82,7 +81,6 @@ public final class Endpoints {
     return all;
   }
 
-  /** Returns the networks of a task, the ingress network first. */
   public static List<NetworkId> taskNetworks(
       TaskSpec task, ServiceSpec service, SharedObjects shared) {
     List<NetworkId> all = new ArrayList<>();
@@ -102,7 +100,6 @@ public final class Endpoints {
     return all;
   }
 
-  /** Returns the network with this id or name; null if there is none. */
   public static @Nullable NetworkId findNetworkId(@Nullable String target, SharedObjects shared) {
     if (target == null || target.isEmpty()) {
       return null;

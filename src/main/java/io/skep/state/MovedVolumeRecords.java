@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Updates the records of local volumes for one step of a move, which transfers volumes between
- * nodes in parts. A record's users are the service slots that have mounted the volume. A user's
- * {@link Loss} says how it has lost data, such as by leaving it on another node, and follows the
- * data to the new node. {@code index} is the log index of the step's event.
+ * Updates the swarm's records of local volumes for one step of a move, which transfers volumes
+ * between nodes in parts. A record describes one copy of a volume on one host. Its users are the
+ * slots (service replicas) that have mounted it; for its current users, it is the up-to-date copy.
+ * A user's {@link Loss} says how it has lost data, such as by leaving it on another node, and
+ * follows the data to the new node. {@code index} is the log index of the step's event.
  */
 record MovedVolumeRecords(VolumeRecordFold records, long index) {
   void apply(MoveSpec move, MoveEvent.Step step) {
@@ -22,6 +23,7 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
       case MoveEvent.DataMoved moved -> {
         DataHost to = LocalData.host(moved.to());
         for (String name : moved.volumes()) {
+          // replaced() has the new names of the target's own volumes that were kept as backups.
           Optional<VolumeRecord> overwritten =
               records
                   .data()
@@ -34,11 +36,11 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
                   records.data().find(to.id(), name).ifPresent(next -> carryOverLoss(lost, next)));
         }
       }
-      case MoveEvent.OldCopyKept kept ->
+      case MoveEvent.OldCopyKept kept -> // the source node renamed its outdated copies
           move.parts().get(kept.part()).volumes().stream()
               .flatMap(name -> records.data().find(move.from().id(), name).stream())
-              // Skips volumes that a later move has brought back, because the node does not rename
-              // those.
+              // Skips volumes that a later move has brought back (they have a current user other
+              // than a global task), because the node does not rename those.
               .filter(
                   old ->
                       records.data().currentUsers(old).stream()
@@ -47,7 +49,7 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
               .forEach(
                   old ->
                       records.renameOrDrop(old.host(), old.name(), kept.names().get(old.name())));
-      case MoveEvent.CopyDiscarded discarded ->
+      case MoveEvent.CopyDiscarded discarded -> // the move was aborted
           discarded
               .kept()
               .forEach(
@@ -81,7 +83,10 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
     records.put(withoutLoss(old));
   }
 
-  /** A move overwrites a lost copy: slots that had left it now count as having started empty. */
+  /**
+   * An arrived copy replaces a lost one, whose ID it records as outdated. Slots that had left the
+   * lost copy count as having started with an empty volume.
+   */
   private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
     VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
     records.put(
@@ -100,7 +105,7 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
    */
   private void recordAbandonedCopy(VolumeRecord source, DataHost to, String copy) {
     records.put(withoutLoss(source).withHost(to).renamedTo(copy));
-    if (source.state() == CopyState.FILLED) {
+    if (source.state() == CopyState.FILLED) { // it had files
       records.put(source.with(source.content().with(source.content().id(), CopyState.UNKNOWN, "")));
     }
   }

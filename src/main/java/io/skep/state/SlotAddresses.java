@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps a slot's IP addresses from one task to the next, for services with Docker Compose
- * semantics. There, DNS names resolve to the tasks' own addresses, and programs such as nginx
- * resolve a name only once.
+ * Keeps the IP addresses of a slot (a service's replica) from one task to the next, for services
+ * with Docker Compose semantics. There, DNS names resolve to the tasks' own addresses, and programs
+ * such as nginx resolve a name only once.
  *
  * <p>Slot 1 uses the virtual IP of its service, which survives any scaling. Every other slot
  * inherits the address of its previous task. A task that waits for its predecessor to stop shares
- * the predecessor's address.
+ * the predecessor's address. A task is "wanted" while its desired state is to run, now or later.
  */
 public record SlotAddresses(SwarmView view) {
   /** Whether DNS names resolve to this task's own address. */
@@ -32,7 +32,7 @@ public record SlotAddresses(SwarmView view) {
 
   /** Returns the address that an unassigned task inherits; empty if it needs a new one. */
   public Optional<AllocatedAddress> inherited(Task task, NetworkId network) {
-    SlotContainers containers = new SlotContainers(view);
+    SlotContainers containers = new SlotContainers(view); // finds reusable containers
     if (!containers.appliesTo(task) || view.shared().ingress().equals(Optional.of(network))) {
       return Optional.empty();
     }
@@ -48,7 +48,8 @@ public record SlotAddresses(SwarmView view) {
         List.of(
             virtualIp.filter(_ -> resolvesToTask(task) && task.slot() == 1),
             previousAddress.filter(_ -> !virtualIp.equals(previousAddress)));
-    // A task that reuses a donor task's container keeps its address, which may be in /etc/hosts.
+    // A task that reuses an earlier task's container prefers the previous address, which may be in
+    // /etc/hosts. A candidate must be free, or held only by tasks that stop before this one starts.
     return (containers.containerDonor(task).isPresent() ? candidates.reversed() : candidates)
         .stream()
             .flatMap(Optional::stream)
@@ -74,8 +75,8 @@ public record SlotAddresses(SwarmView view) {
 
   /**
    * Whether the task is in slot 1 but does not have the virtual IP, like a container created before
-   * {@link Default#COMPOSE_CONTAINERS}. The service's names must then resolve only to the virtual
-   * IP, because the task's own address goes away with its container.
+   * the swarm adopted the default {@link Default#COMPOSE_CONTAINERS}. The service's names must then
+   * resolve only to the virtual IP, because the task's own address goes away with its container.
    */
   public boolean isBehindVirtualIp(Task task) {
     return task.slot() == 1
@@ -100,7 +101,6 @@ public record SlotAddresses(SwarmView view) {
         .filter(task -> holds(task, address));
   }
 
-  /** Whether the service or one of its tasks has this address. */
   boolean isHeld(ServiceId service, AllocatedAddress address) {
     return virtualIps(service).anyMatch(address::equals) || isHeldByTask(service, address);
   }

@@ -26,11 +26,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares two runs over the same period for a what-if report: a baseline ({@code was} in the
- * report) and an alternative ({@code would}). A slot is one replica of a service.
+ * Compares two runs of the swarm over the same period for a what-if report: a baseline ({@code was}
+ * in the report) and an alternative ({@code would}). A slot is one replica of a service.
  */
 final class Comparison {
-  /** Shorter differences are not reported. */
   private static final Duration MIN_DIFFERENCE = Duration.ofSeconds(1);
 
   private final RunStatistics baseline;
@@ -67,7 +66,7 @@ final class Comparison {
   }
 
   private static List<NodeId> chosenNodes(RunStatistics run, Slot slot) {
-    return run.placements().of(slot).stream()
+    return run.placements().of(slot).stream() // each interval is a task's time on a node
         .filter(Interval::placedInPeriod)
         .map(Interval::node)
         .toList();

@@ -39,14 +39,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps that create, start, inspect, stop and remove a task's container on the Docker Engine.
  * Each step blocks, and first checks the current state. So it can be interrupted and repeated
- * without creating or starting a container twice.
- *
- * <p>Throws {@link EngineException} only if a retry may help.
+ * without creating or starting a container twice. A task from a Compose file keeps running when its
+ * health check fails. Throws {@link EngineException} only if a retry may help.
  */
 public final class TaskWork {
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
-  /** The prefix of a task's error if the engine could not start its container. */
   static final String START_FAILED_PREFIX = "starting container failed: ";
 
   /** How long to wait for a container to accept connections before it counts as running anyway. */
@@ -55,10 +53,10 @@ public final class TaskWork {
   private final Engine engine;
   private final ContainerNetworks networks;
   private final TaskStatuses taskStatuses;
-  private final PayloadFiles files;
-  private final TaskSockets sockets;
-  private final VolumeContainers volumes;
-  private final TaskRemarks remarks = new TaskRemarks();
+  private final PayloadFiles files; // the files of the tasks' secrets and configs
+  private final TaskSockets sockets; // each task's own socket of the Docker API
+  private final VolumeContainers volumes; // creates containers with cluster volumes
+  private final TaskRemarks remarks = new TaskRemarks(); // notes for status messages
 
   public TaskWork(
       Engine engine,
@@ -213,8 +211,9 @@ public final class TaskWork {
         networks.prepareForTask();
       }
       try {
-        // The host may have restarted since the container was created.
+        // Reopens the task's API socket, as the host may have restarted since the create step.
         sockets.mounts(task, TaskTemplates.expandSpec(task, spec(task)));
+        // A reused container still mounts the directories of the task that created it.
         ReusedContainer.originalTaskId(found.get())
             .ifPresent(
                 originalTaskId -> {
@@ -391,6 +390,7 @@ public final class TaskWork {
         found.filter(it -> new SharedContainers(engine).hasLostNamespace(task, it)).isPresent();
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {
       if (lastStatus.isUnhealthy()) {
+        // Lets the clients switch to the service's other tasks.
         networks.awaitFailover(task.id().value(), stopGracePeriod(task));
       }
       stopOrKill(task, found.get().id());
@@ -426,7 +426,6 @@ public final class TaskWork {
             .withEnding(ending);
   }
 
-  /** Stops the container, if there is one. */
   public StepResult shutDown(AssignedTask task) {
     Optional<ContainerView> found = engine.inspect(task.name());
     if (found.isPresent() && found.get().phase() == Phase.RUNNING) {

@@ -19,10 +19,8 @@ import java.util.Set;
 /**
  * Records which local volumes have been moved from this host to another. Without this record, a
  * swarm restored from an older backup would expect the data here and start a database on an empty
- * volume.
- *
- * <p>The file is in the engine's volumes directory, so it outlives both this node and the old copy
- * of the volume. Thread-safe; methods block.
+ * volume. The file is in the engine's volumes directory, so it outlives both this node and the old
+ * copy of the volume. Thread-safe; methods block.
  */
 public final class MovedVolumes {
   private static final String FILE_NAME = "skep-moved.json";
@@ -37,12 +35,11 @@ public final class MovedVolumes {
     this.engine = engine;
   }
 
-  /** Returns the name of the host that the volume was moved to; empty if it was not moved. */
   Optional<String> destination(Path volumesDir, String volume) throws IOException {
     return Optional.ofNullable(read(volumesDir).get(volume));
   }
 
-  /** Drops the empty volumes that moves left behind, so that no deployment chooses them. */
+  /** Omits the empty volumes that moves left behind, so that no deployment chooses them. */
   public Inventory withoutMovedAway(Inventory inventory) {
     List<Inventory.Volume> remaining = new ArrayList<>(inventory.volumes());
     if (!remaining.isEmpty()) {

@@ -98,7 +98,7 @@ final class GatewayEndpoints {
         usesOverlay |= network.filter(OverlayJson::isOverlay).isPresent();
       }
     }
-    OptionalInt priority = DefaultRoute.gatewayPriority(routes);
+    OptionalInt priority = DefaultRoute.gatewayPriority(routes); // empty: no gateway is needed
     // A task may need the gateway network for its published ports.
     boolean isTask = container.at("/Config/Labels").has(TaskLabels.TASK_ID);
     if (priority.isPresent() && gatewayName.isEmpty()) {
@@ -118,7 +118,7 @@ final class GatewayEndpoints {
     return endpoint.path("DriverOpts").has(EndpointOptions.GATEWAY);
   }
 
-  /** Updates the masks of a stopped container's gateway endpoint, if it has one. */
+  /** Updates a stopped container's masks, given the host names of all tasks of this node. */
   void beforeStart(String container, Supplier<List<String>> pendingHostnames) {
     String path = "/containers/" + UrlText.encode(container) + "/json";
     if (api.find(path).filter(GatewayEndpoints::isStoppedWithGateway).isPresent()) {

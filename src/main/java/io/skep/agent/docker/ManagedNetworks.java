@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates and removes the Docker Engine networks that implement the swarm's networks on this node.
  * Each has a label with its ID in the swarm, and the name of the swarm's network. If that name is
- * taken, an overlay's ID is appended. All other methods must be called within {@link #withLock}.
+ * taken, an overlay's ID is appended. All methods must be called within {@link #withLock}.
  */
 final class ManagedNetworks {
   private static final Duration RESERVATION_TTL = Duration.ofSeconds(30);
@@ -45,7 +45,6 @@ final class ManagedNetworks {
     this.gateway = new GatewayNetwork(networks, subnets);
   }
 
-  /** Runs work that creates, uses or removes these networks, under a lock. */
   <T> T withLock(Supplier<T> work) {
     try {
       lock.lockInterruptibly();
@@ -129,6 +128,7 @@ final class ManagedNetworks {
       networks.disconnectStandalone(other);
       return networks.remove(other);
     }
+    // OLD_SETTINGS marks a docker_gwbridge that replaced an existing one, so it must stay.
     return !EngineNetworks.swarmId(other).isEmpty()
         && !other.path("Labels").has(TaskLabels.NETWORK_OLD_SETTINGS)
         && networks.removeIfUnused(other);
@@ -155,7 +155,7 @@ final class ManagedNetworks {
     return allRemoved;
   }
 
-  /** Whether the engine enables IPv6 forwarding at each start only because of a swarm network. */
+  /** Whether the engine turns on IPv6 forwarding at start only because of a swarm network. */
   boolean forwardsForSwarm() {
     return !networks.withLabel(TaskLabels.NETWORK_FORWARDING_OFF).isEmpty();
   }
@@ -196,7 +196,6 @@ final class ManagedNetworks {
     return body;
   }
 
-  /** Removes a same-named leftover of an earlier swarm network; returns whether it is gone. */
   private boolean removeLeftover(String name) {
     return networks.withLabel(TaskLabels.NETWORK_ID).stream()
         .filter(each -> EngineNetworks.name(each).equals(name))

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory Docker Engine for tests. Containers behave as the {@link Program} of their image
- * says. The caller controls the clock; {@link #tick} applies everything that is due. Thread-safe.
+ * An in-memory Docker Engine for tests. Containers follow the script ({@link Program}) of their
+ * image. The caller controls the clock; {@link #tick} applies everything that is due. Thread-safe.
  */
 public final class InMemoryEngine implements Engine {
   private final InstantSource clock;
@@ -62,7 +62,6 @@ public final class InMemoryEngine implements Engine {
     return withVolumes(new MemoryVolumes(directory, this));
   }
 
-  /** Enables volumes with the given store; containers create their writable volumes in it. */
   public synchronized InMemoryEngine withVolumes(VolumeStore store) {
     volumes = store;
     return this;
@@ -76,7 +75,7 @@ public final class InMemoryEngine implements Engine {
         () -> containers.values().stream().flatMap(it -> it.asUserOf(volume).stream()).toList());
   }
 
-  /** Describes a container as a writer of volumes: its labels and the program in its spec. */
+  /** Returns a container's labels and program, which identify it as a volume's writer. */
   public synchronized Optional<VolumeWriter> writer(String container) {
     return Optional.ofNullable(containers.get(container))
         .map(
@@ -115,7 +114,6 @@ public final class InMemoryEngine implements Engine {
     unreachable = false;
   }
 
-  /** Applies the health changes and exits that are due at the clock's current time. */
   public synchronized void tick() {
     for (MemoryContainer container : containers.values()) {
       container.tick(clock.instant()).forEach(action -> publish(container, action));
@@ -215,7 +213,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public Optional<String> reuse(String previous, String name) {
+  public Optional<String> reuse(String previous, String name) { // empty means success
     run(
         Operation.CREATE,
         name,
@@ -377,7 +375,7 @@ public final class InMemoryEngine implements Engine {
   }
 
   @Override
-  public Confinement confinement() {
+  public Confinement confinement() { // user namespaces and SELinux
     return Confinement.NONE;
   }
 

@@ -28,7 +28,7 @@ final class MoveLedger {
     SET_ASIDE // The volumes moved away, and the originals here were renamed to backups.
   }
 
-  /** The result of a move here; {@code setAside} maps volumes to the backups of their old data. */
+  /** A move's result here; {@code setAside} maps each volume to the backup name of its old data. */
   record End(Outcome outcome, Map<String, String> setAside) {}
 
   /** The move that last brought a volume's files here from another node. */
@@ -51,7 +51,6 @@ final class MoveLedger {
     update(content -> put(content.ends(), move, end));
   }
 
-  /** Returns the latest arrival of each volume. */
   Map<String, Arrival> arrivals() throws IOException {
     return read().arrivals();
   }

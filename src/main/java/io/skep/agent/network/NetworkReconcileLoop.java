@@ -24,10 +24,10 @@ final class NetworkReconcileLoop {
   // Operators know these log lines, and configure their level, under the name NodeNetworks.
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
 
-  /** The interval for reading the kernel's settings if it sends no change notifications. */
+  /** The interval for reading the kernel's settings if the kernel sends no change notifications. */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-  /** The interval if it sends notifications; still needed, as a few settings cause none. */
+  /** The interval if the kernel sends notifications; still needed, as a few settings cause none. */
   private static final Duration MIN_MONITORED_INTERVAL = Duration.ofSeconds(15);
 
   /** The interval grows to this value while nothing happens. */
@@ -61,7 +61,7 @@ final class NetworkReconcileLoop {
     /** Whether the last round has left work for another. */
     boolean isUnfinished();
 
-    /** Whether the kernel currently reports all changes, or there is nothing to reconcile. */
+    /** Whether the kernel currently notifies of all changes, or there is nothing to reconcile. */
     boolean isMonitoring();
   }
 
@@ -180,7 +180,6 @@ final class NetworkReconcileLoop {
     return closed;
   }
 
-  /** Makes {@link #run} and all waiting callers return. */
   synchronized void close() {
     closed = true;
     notifyAll();
@@ -192,8 +191,8 @@ final class NetworkReconcileLoop {
   }
 
   /**
-   * Waits up to a maximum time, or until a round after the given one is requested. A kernel change
-   * shortens the wait but does not end it, because the last round may have caused that change.
+   * Waits up to {@code maxWait}, or until a round after {@code lastRound} is requested. A kernel
+   * change only shortens the wait, because the last round may have caused that change.
    */
   private synchronized void pause(Duration maxWait, long lastRound) {
     long begin = System.nanoTime();

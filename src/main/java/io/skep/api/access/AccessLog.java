@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends access decisions to the leader, which stores them in the event log: denied requests,
- * container access (exec, attach, copy, kill) and requests for approval.
+ * container access (exec, attach, copy, kill) and requests for approval. Which events can be stored
+ * depends on the swarm's storage format version, which rises when an upgrade is finished.
  */
 public final class AccessLog {
   private static final String PATH = InternalRequest.PATH_PREFIX + "access";
@@ -50,7 +51,7 @@ public final class AccessLog {
       String request,
       @Nullable String refusal,
       @Nullable ContainerEntered entered,
-      @Nullable ApprovalRequested asked,
+      @Nullable ApprovalRequested asked, // the request for approval
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Approved approved) {}
 
   /** Limits the refusals in flight, because unauthenticated clients can cause them. */
@@ -98,7 +99,6 @@ public final class AccessLog {
     }
   }
 
-  /** Returns the kind of container access that the route gives, or "" if it gives none. */
   private static String accessKind(RouteRule rule) {
     return switch (rule.method() + " " + rule.operation()) {
       case "POST exec" -> "exec";
@@ -114,9 +114,9 @@ public final class AccessLog {
    * Records an exec, attach, copy or kill, and throws if that fails, so no access goes unlogged.
    *
    * <p>An admin of the container's host is never blocked, because they can use Docker Engine
-   * directly and may need access while the swarm is broken. The node's own request log records
-   * their access. While an unfinished upgrade holds that log back, a reachable leader is tried for
-   * one second.
+   * directly and may need access while the swarm is broken. The node's own request records cover
+   * their access. If the storage format lacks those records, a reachable leader is tried for one
+   * second.
    */
   void recordContainerAccess(
       IncomingRequest request,
@@ -181,7 +181,7 @@ public final class AccessLog {
         service,
         command,
         exec == null ? List.of() : AuditDetails.ofExec(request.json()),
-        container == null ? "" : name.substring(name.lastIndexOf('.') + 1),
+        container == null ? "" : name.substring(name.lastIndexOf('.') + 1), // the task's ID
         (container == null ? localNode : Optional.of(container.node()))
             .map(NodeId::value)
             .orElse(null),
@@ -216,7 +216,7 @@ public final class AccessLog {
             request.receivedAt(),
             request.principal(),
             Cause.command(request.id(), note.request()),
-            note.approved());
+            note.approved()); // the approval that authorized the access
     if (note.refusal() != null) {
       swarm.refusals().recordRefusal(meta, EntityKind.ACCESS, note.request(), note.refusal());
       return CompletableFuture.completedFuture(ApiResponse.empty(204));

@@ -29,10 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Renders local volumes as JSON. A volume may have several copies on the nodes: the current copy,
- * which a service's slot (a "user") mounts, and old ones, such as those left behind by a move.
- *
- * @param surveys the nodes' reports with volume sizes; empty if the nodes were not queried
+ * Renders local volumes as JSON. A volume may have several copies on the nodes, each with a record:
+ * the current copy, which a service's slot (a replica, its "user") mounts, and old ones, such as
+ * those left behind by a move. {@code surveys} are the nodes' reports with volume sizes, if any.
  */
 record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
   /** Returns one entry for each current copy, with its old copies nested. */
@@ -107,7 +106,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
                         .flatMap(user -> DataFault.of(data, each, user).stream()))
             .findFirst();
     json.put("problem", fault.map(DataFault::reason).orElse(""));
-    // suggested commands
+    // commands that repair the problem
     fault.map(DataFault::remedies).orElse(List.of()).forEach(json.putArray("next")::add);
     return json;
   }
@@ -132,7 +131,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
             : record.state().name().toLowerCase(Locale.ROOT));
     Optional.ofNullable(surveys.get(id))
         .flatMap(survey -> survey.volume(record.name()))
-        .filter(volume -> volume.exists() && volume.obstacle().isEmpty())
+        .filter(volume -> volume.exists() && volume.obstacle().isEmpty()) // nothing prevents a move
         .ifPresent(volume -> json.put("bytes", volume.bytes()));
     return json;
   }
@@ -144,7 +143,7 @@ record DataJson(LocalData data, Map<NodeId, VolumeSurvey> surveys) {
             .put("slot", plan.slot())
             .put("job", plan.job().name())
             .put("node", plan.node().value())
-            .put("setsDataAside", plan.setsDataAside());
+            .put("setsDataAside", plan.setsDataAside()); // the slot's current data still exists
     BackupLabels.restoreCommand(plan.job().spec()).forEach(json.putArray("command")::add);
     Optional.ofNullable(plan.lastBackup())
         .ifPresent(time -> json.put("lastBackup", time.toString()));

@@ -41,14 +41,14 @@ import java.util.stream.Stream;
 /**
  * The routes that start a deployment, or return its plan as a dry run. Planning computes a draft
  * (the changes to make) from a view (the swarm's state), checks it against the nodes' inventories
- * (what exists on their hosts), and forecasts where the tasks would run.
+ * (what exists on their hosts), and forecasts where the tasks would run. A {@link Drafter} is the
+ * parsed request; the authorization filter may have attached one already. A draft's fingerprint
+ * must match the one that was authorized, and the one that the client confirmed.
  */
 public final class DeployRoutes {
-  private final ManagerGate
-      gate; // sends requests to the leader, or delays reads until they are current
+  private final ManagerGate gate; // routes requests to the leader
   private final Idempotency idempotency;
 
-  /** A draft before the node checks, and the fingerprint of the plan that the client confirmed. */
   private record PendingDraft(
       SwarmView view,
       NodeChecks checks,
@@ -190,7 +190,7 @@ public final class DeployRoutes {
         : new NodeInventories(gate).ask(request.principal(), pending.checks().query());
   }
 
-  /** Refuses a plan that goes back to an image, pinned by its ID, that no node has any more. */
+  /** Refuses a plan that reverts to an image, pinned by its ID, that no node has any more. */
   private static CompletionStage<Plan> checkPinnedImages(
       ActiveSwarm swarm, ApiRequest request, Plan plan) {
     EarlierImages images = new EarlierImages(plan.draft());
@@ -223,6 +223,7 @@ public final class DeployRoutes {
     DeployBody body = new DeployBody(request.jsonOrEmpty());
     NodeChecks checks =
         new NodeChecks(
+            // The origin is the client's Compose project; "takeOver" replaces its containers.
             draft, body.origin(), body.flag("takeOver", false), AuthorizedDraft.hidden(request));
     return new PendingDraft(view, checks, drafter.images(), body.text("plan"));
   }

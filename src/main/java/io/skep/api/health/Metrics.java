@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Prometheus metrics of this Skep daemon. Only managers export metrics of the swarm, each from
- * its own view (copy of the swarm's state). So they may differ, for example in a network partition.
+ * its own view (copy of the swarm's state), so their values may differ, as in a network partition.
  */
 public final class Metrics {
   private static final double[] LATENCY_BUCKETS = {
@@ -185,7 +185,7 @@ public final class Metrics {
   }
 
   private void registerNodes() {
-    if (!source.countsNodesByState()) {
+    if (!source.countsNodesByState()) { // the single series of Skep 0.1.0
       gauge("skep_nodes", "Nodes in the swarm", it -> it.view().nodes().size());
       return;
     }
@@ -343,7 +343,6 @@ public final class Metrics {
     return (double) nanos / TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** Returns the same routes, with their response times measured. */
   public Router withTiming(Router routes) {
     return Router.builder().include(routes, this::withTiming).build();
   }

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The metrics of services and their tasks. */
+/** The Prometheus metrics of services and their tasks, from a view (the swarm's state). */
 final class TaskMetrics {
   private final Histogram scheduling;
   private final Histogram starting;
@@ -94,7 +94,7 @@ final class TaskMetrics {
           logged,
           task ->
               logged.recorded().meta().time().equals(task.runningAt())
-                  // Count only the first RUNNING report: a start of Instant.MAX is skipped.
+                  // Count only the first RUNNING report; Instant.MAX skips the others.
                   ? Objects.requireNonNullElse(task.notBefore(), task.createdAt())
                   : Instant.MAX);
     }

@@ -37,7 +37,7 @@ public final class DockerMapper {
     times.addSerializer(Instant.class, new GoTimeSerializer());
     return JsonMapper.builder(factory)
         .addModule(times)
-        .addModule(SpecJson.goNumbers())
+        .addModule(SpecJson.goNumbers()) // formats floats as Go does
         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .build();
   }
@@ -76,7 +76,6 @@ public final class DockerMapper {
     }
   }
 
-  /** Parses the output of {@link #bytes}. */
   public static JsonNode parse(byte[] json) {
     try {
       return MAPPER.readTree(json);

@@ -108,7 +108,7 @@ public record OutputRoutes(ManagerGate gate, Executor blockingExecutor) {
   private static ObjectNode remove(FailedTaskOutput output, SwarmView view, ServiceId service) {
     FailedTaskOutput.Removed removed = output.remove(service);
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("removed", removed.taskCount());
-    ArrayNode pending = json.putArray("pending");
+    ArrayNode pending = json.putArray("pending"); // managers that will remove it later
     removed.unreachedManagers().stream()
         .map(new DisplayNames(view)::node)
         .sorted()

@@ -18,10 +18,8 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Implements the {@code is-task} filter of the container list.
- *
- * <p>The engine applies it only to tasks of its own swarm mode. Skep's tasks are ordinary
- * containers to the engine, so they are recognized by their label here.
+ * Implements the {@code is-task} filter of the container list. The engine applies it only to tasks
+ * of its own swarm mode, which Skep's tasks are not, so they are recognized by their label here.
  */
 final class ContainerList implements Handler {
   private static final String FILTER = "is-task";

@@ -27,7 +27,7 @@ public final class FailedTaskOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailedTaskOutput.class);
 
   /**
-   * A new leader accepts requests shortly before it calls {@link #startOnLeader}, so requests wait.
+   * How long requests wait for {@link #startOnLeader}; a new leader accepts them slightly earlier.
    */
   private static final Duration LEADER_START_TIMEOUT = Duration.ofSeconds(5);
 
@@ -69,7 +69,7 @@ public final class FailedTaskOutput implements AutoCloseable {
     return store;
   }
 
-  /** Starts the leader's work and returns its stop action. After a failure, call it again. */
+  /** Starts the leader's work and returns the action that stops it. Call again after a failure. */
   public Runnable startOnLeader(Consumer<Throwable> onFailure) {
     OutputLeader started = new OutputLeader(context, store, onFailure);
     started.start(onFailure);

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last log lines of failed tasks on a manager's disk: one file per service, encrypted
- * with the swarm's cipher. Replaced or deleted content is overwritten with zeros. Not thread-safe.
+ * Stores the last log lines of failed tasks ({@link KeptOutput}) on a manager's disk, in one
+ * encrypted file per service. Replaced or deleted content is overwritten with zeros. Not
+ * thread-safe.
  */
 public final class OutputFiles {
   private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
@@ -59,7 +60,7 @@ public final class OutputFiles {
             new KeptOutput(
                 output.service(),
                 output.created(),
-                output.removedUntil(),
+                output.removedUntil(), // output up to this time was deleted
                 output.entries().stream()
                     .filter(
                         entry ->

@@ -51,10 +51,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the oldest events to the archive, one piece (a file with a range of events) at a time.
- * Writes the piece and reads it back, records the swarm's state (its view) at its last event, and
- * only then removes the events from the log. After a crash in between, the next leader rewrites the
- * piece or finishes the removal. A view's horizon says up to where history has been archived or
- * erased. Blocks, and is used by one thread of the leader.
+ * Writes the piece and reads it back, records the swarm's state (the view) as of the piece's last
+ * event, and only then removes the events from the log. After a crash in between, the next leader
+ * rewrites the piece or finishes the removal. A view's horizon says up to where history has been
+ * archived or erased. Blocks, and is used by one thread of the leader.
  */
 public final class HistoryArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchiver.class);
@@ -79,12 +79,8 @@ public final class HistoryArchiver {
   private @Nullable Piece lastWritten;
 
   /**
-   * The archiver's dependencies on this manager.
-   *
-   * @param tree the Merkle tree over the events
-   * @param dataDir the data directory, which must not contain the archive
-   * @param hasAuditTrail whether the audit trail reads the log, like a subscriber at an unknown
-   *     position
+   * The Merkle tree over the events, and the data directory, which must not contain the archive. An
+   * audit trail counts as a subscriber at an unknown position in the log.
    */
   public record LocalContext(
       CompletionStage<EventTree> tree, Path dataDir, boolean hasAuditTrail) {}
@@ -108,7 +104,7 @@ public final class HistoryArchiver {
     this.throttle = throttle;
   }
 
-  /** Removes the events recorded as archived, except those that {@link KeptEvents} retains. */
+  /** Removes the archived events from the log, except the few that existing objects still need. */
   public void finishRemoval() {
     long index = view.current().horizon().archived();
     if (index == 0) {
@@ -198,6 +194,7 @@ public final class HistoryArchiver {
     }
   }
 
+  /** Returns the next piece's last index by the size or age limit; {@code from} if none is due. */
   private long dueIndex(SwarmView current, long from) {
     Instant time = clock.instant();
     long objects =
@@ -220,6 +217,7 @@ public final class HistoryArchiver {
                 age ->
                     next.endByAge(
                         lastIndexAt(time.minus(age), current),
+                        // 10% over the age limit
                         lastIndexAt(time.minus(age).minus(age.dividedBy(10)), current) > from))
             .orElse(from));
   }
@@ -259,7 +257,7 @@ public final class HistoryArchiver {
       throws IOException {
     SwarmView pastView =
         view.at(last, after -> throttle.runThenPause(() -> history.eventsAfter(after, PAGE_SIZE)));
-    // isAhead: the view was computed from incomplete events.
+    // isAhead: the view was computed from events whose content was erased.
     if (pastView.index() != last || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + last + " is not known yet");
     }

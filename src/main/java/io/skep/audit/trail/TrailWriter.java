@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the event log to the audit trail's Cassandra tables, a page at a time, until it is
- * interrupted. After a failure it reconnects and continues after the last complete page.
+ * interrupted. After a failure it reconnects and continues after the last complete page. A view is
+ * the swarm's state after one event; the live view follows the newest.
  */
 final class TrailWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(TrailWriter.class);
@@ -44,7 +45,7 @@ final class TrailWriter implements Runnable {
   private final EventHistory history;
   private final LiveView live;
   private final InstantSource clock;
-  private final Consumer<Optional<String>> onBlocked;
+  private final Consumer<Optional<String>> onBlocked; // gets why writing fails; empty if it works
   private RowTtl rowTtl;
   private String lastFailure = "";
   private int failures;
@@ -183,7 +184,7 @@ final class TrailWriter implements Runnable {
     List<CompletableFuture<?>> written = new ArrayList<>();
     SwarmView view = before;
     for (LoggedEvent event : page) {
-      String request = requests.find(event);
+      String request = requests.find(event); // the ID of the API request that caused it
       Instant time = event.recorded().meta().time();
       Instant now = clock.instant();
       // An emptied event is one whose content was deleted as too old.

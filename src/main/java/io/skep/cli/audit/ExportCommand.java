@@ -86,7 +86,7 @@ public final class ExportCommand implements Callable<Integer> {
               + " [--allow-stale])");
     }
     try {
-      // detects a backup disk that is no longer mounted
+      // Detects an unmounted backup disk, by remembering each directory's mount point.
       BackupMounts mounts = BackupMounts.ofUser();
       Path directory = Directories.parent(file.toAbsolutePath());
       mounts.requireMounted(directory);
@@ -158,7 +158,7 @@ public final class ExportCommand implements Callable<Integer> {
           ExportVerifier.verify(
               in, List.of(), null, (events, all) -> progress.showEvents("saved", events, all));
       in.transferTo(OutputStream.nullOutputStream());
-      // Events may lack their content only if a history retention event accounts for that.
+      // A gap is an event without content. If not signed, history retention must account for it.
       verified.unsignedGaps().requireRecorded();
       output.commit();
       return verified;

@@ -37,8 +37,9 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code skep verify}: checks an export or an archive offline against signed checkpoints (Merkle
- * tree roots). A piece is one file of the archive. A gap is an event without content; if the file
- * does not sign its gaps, a logged event of history retention must account for them.
+ * tree roots). A piece is one file of the archive. A gap is an emptied event, whose content was
+ * removed; if the file does not sign its gaps, a logged event of history retention must account for
+ * them. Refused commands are the exception, because their removal is not logged.
  */
 @Command(
     name = "verify",

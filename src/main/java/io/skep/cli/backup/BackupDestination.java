@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The file or directory that a backup is saved to, and the rotation of earlier backups there. */
 final class BackupDestination {
-  /** The suffix given to the backup that a {@link Kind#REPLACING} backup replaces. */
   static final String PREVIOUS_SUFFIX = ".previous";
 
   private static final DateTimeFormatter TIMESTAMP =
@@ -35,7 +34,7 @@ final class BackupDestination {
   private final boolean isDirectory;
 
   enum Kind {
-    /** Supersedes earlier backups with the same keys; only the previous one is retained. */
+    /** Supersedes earlier backups with the same encryption keys; only the previous one stays. */
     REPLACING,
     /** Replaces no earlier backup. */
     ADDITIONAL,

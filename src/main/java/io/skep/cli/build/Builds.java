@@ -84,7 +84,7 @@ public final class Builds {
     }
   }
 
-  /** Copies the {@code build} sections from Compose's model; the Docker CLI drops some keys. */
+  /** Copies the {@code build} sections into the Docker CLI's model, which drops some keys. */
   public static void copyBuildSections(JsonNode composeModel, ObjectNode model) {
     composeModel
         .path("services")

@@ -22,7 +22,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep deployment}: the deployments that {@code skep deploy} has started. */
+/**
+ * {@code skep deployment}: the deployments that {@code skep deploy} has started. One with an
+ * "operation" only stops, starts or restarts services.
+ */
 @Command(name = "deployment", description = "List, follow and cancel the deployments of stacks.")
 public final class DeploymentCommands {
   private static final String DEPLOYMENT_HELP = "its ID, or a stack for its newest";
@@ -117,7 +120,7 @@ public final class DeploymentCommands {
           boolean noRollback) {
     try (ApiClient client = api.connect()) {
       String id = idOrStack;
-      if (consent.needsPreview(ScriptDefault.ACTS)) { // ACTS: a script is not prompted
+      if (consent.needsPreview(ScriptDefault.ACTS)) { // a script is not prompted
         JsonNode found = client.get(path(idOrStack));
         id = found.path("id").asText(); // A newer deployment may start during the prompt.
         table(List.of(found)).print(consent.previewWriter());

@@ -77,7 +77,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
         case LEAVE_DOCKER -> host.leaveDockerSwarm(record);
         case JOIN_SKEP -> joinSkep(host, manager, joinToken);
         case RECORD_MOVED -> record = host.files().write(record.withStage(Stage.MOVED));
-        case COMPLETE -> host.complete(record);
+        case COMPLETE -> host.complete(record); // reconnects containers, and cleans up
       }
     }
     options.api.print(spec, PlainJson.MAPPER.createObjectNode().put("state", "moved"), _ -> {});
@@ -102,7 +102,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
       throw new CommandFailed(
           "this host is not in Docker Swarm; add it to Skep with 'docker swarm join'");
     }
-    JsonNode membership = host.dockerSwarm().info();
+    JsonNode membership = host.dockerSwarm().info(); // the Swarm section of docker info
     host.checkCanMigrate();
     new PlainContainers(host.engine())
         .engineSocketWarning()
@@ -122,7 +122,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     return new HostRecord(Stage.PLANNED, "", membership, List.of(), false, manager.toString());
   }
 
-  /** Returns Skep's root CA once the manager runs Skep; empty if it rejects this command. */
+  /** Waits until the manager runs Skep and returns its root CA; empty if it rejects the token. */
   private static Optional<String> awaitManager(
       MigratingHost host, ControlPort manager, JoinToken token) throws IOException {
     boolean isManager = host.dockerSwarm().swarmDir().node().isManager();
@@ -130,6 +130,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
       manager.requireReachableRaftPort();
     }
     List<String> rootCas = new ArrayList<>();
+    // Tells the manager that this host is ready; completes only if the manager rejects it.
     Future<?> signal = new ReadySignals(host.engine()).signal(token.text(), manager, isManager);
     try {
       host.progress()
@@ -137,6 +138,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
               Progress.NO_TIMEOUT,
               () -> {
                 manager.fetchSkepRootCa().ifPresent(rootCas::add);
+                // Polled until it returns nothing more to wait for.
                 return rootCas.isEmpty() && !signal.isDone()
                     ? List.of("'skep migrate start' on " + manager.host())
                     : List.of();

@@ -16,11 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconnects containers to the Skep daemon's sockets. After its restart, a bind mount still refers
- * to the old socket file, on which no process can listen again. After a reboot, the file is missing
- * until Skep runs, so the Docker Engine fails to start the containers that mount it.
- *
- * @param engineSocket null if the engine is reached by TCP
+ * Reconnects containers to the Skep daemon's sockets. After the daemon restarts, a bind mount still
+ * refers to the old socket file, on which no process can listen again. After a reboot, the file is
+ * missing until Skep runs, so the Docker Engine fails to start the containers that mount it. {@code
+ * engineSocket} is the engine's own socket; null if the engine is reached by TCP.
  */
 record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
   private static final Logger LOG = LoggerFactory.getLogger(Remounts.class);
@@ -47,7 +46,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
         .toList();
   }
 
-  /** Also follows a symlinked directory: a container reused by a later task mounts through one. */
+  /** Whether a mount source is the socket, also through the symlink that a reused container has. */
   private static boolean leadsTo(String source, Path socket) {
     Path socketDir = socket.getParent();
     Path sourceDir =
@@ -133,7 +132,7 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
           name,
           e.getMessage(),
           replace ? "stopping it, so that its task is replaced" : "restart it to reach the API");
-      // Restart a container with Compose's restart rules, because it would stay stopped.
+      // Restart a container from a Compose file, as its restart rules would leave it stopped.
       String action = container.at("/Config/Labels").has(ComposeService.LABEL) ? "restart" : "stop";
       if (replace && !engine.runAction(id, action)) {
         LOG.warn("the engine did not stop container {}", name);

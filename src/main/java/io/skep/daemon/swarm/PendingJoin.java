@@ -36,7 +36,7 @@ final class PendingJoin {
   private final NodeEnrollment nodeEnrollment;
   private final DaemonOptions options;
   private final ActorSystem<?> system;
-  private final CompletableFuture<Void> done;
+  private final CompletableFuture<Void> done; // the result of the client's join request
   private volatile JoinClient.@Nullable Attempt<JoinedNode> attempt;
   private volatile boolean isAdmitted;
 
@@ -115,10 +115,9 @@ final class PendingJoin {
   }
 
   /**
-   * Completes the client's request when the swarm has registered the node.
-   *
-   * @param leave leaves the swarm again, then runs its argument; called if the other managers turn
-   *     out to be unable to reach this new manager while the client is still waiting
+   * Completes the client's request when the swarm has registered the node. If the other managers
+   * cannot reach this new manager while the client is still waiting, calls {@code leave}, which
+   * leaves the swarm again and then runs its argument.
    */
   void completeWhenReady(SwarmNode node, Consumer<Runnable> leave) {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
@@ -167,7 +166,7 @@ final class PendingJoin {
 
   SwarmNode startNode(JoinedNode joinedNode, NodeDependencies dependencies) throws IOException {
     if (NodeRole.MANAGER.is(joinedNode.response().role())) {
-      ManagerPreload.start();
+      ManagerPreload.start(); // initializes a manager's libraries in the background
     }
     SwarmState state = nodeEnrollment.store(joinedNode, dependencies.directory());
     NodeKeys nodeKeys = NodeKeys.open(dependencies.directory());

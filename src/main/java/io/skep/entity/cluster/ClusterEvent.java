@@ -15,12 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Events of the cluster object. A {@link Sealed} value is an encrypted secret. */
 public sealed interface ClusterEvent {
   /**
-   * The swarm was created.
-   *
-   * @param tlsInfo the root CA
-   * @param caKey the encrypted key of the root CA
-   * @param addressPools CIDRs from which subnets are allocated, null for Docker's default
-   * @param format the storage format of the swarm's events; null means format 1
+   * The swarm was created, with the root CA in {@code tlsInfo}. Subnets come from the CIDRs in
+   * {@code addressPools} (null for Docker's default). {@code format} is the version of the storage
+   * format of the swarm's events; null means version 1.
    */
   record SwarmInitialized(
       ClusterId id,
@@ -63,9 +60,9 @@ public sealed interface ClusterEvent {
   }
 
   /**
-   * A user changed the spec, or, with a {@code branch}, the log has forked from its other copies,
-   * as after a restore. A fork has no event type of its own, because older storage formats lack it
-   * and must be restorable too.
+   * A user changed the spec. Or, if {@code branch} is set, this event log has forked from its other
+   * copies, as after a restore. A fork has no event type of its own, because older storage formats
+   * lack such a type and must be restorable too.
    */
   record SwarmUpdated(
       SwarmSpec spec, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Branch branch)
@@ -82,23 +79,22 @@ public sealed interface ClusterEvent {
   /** The unlock key was changed; null if autolock is off. */
   record UnlockKeyChanged(@Nullable Sealed unlockKey) implements ClusterEvent {}
 
-  /** A root rotation began, or changed to another next root. */
+  /** A rotation of the root CA began, or switched to a different new root CA. */
   record RootRotationStarted(RootRotation rotation) implements ClusterEvent {}
 
-  /** Every node has a certificate of the next root CA, which replaces the root and its tokens. */
+  /** Every node has a certificate of the new root CA, so it and its join tokens replace the old. */
   record RootRotationFinished() implements ClusterEvent {}
 
   /** The root CA stays, and any rotation is cancelled. No key if only an external CA has it. */
   record RootKept(@Nullable Sealed caKey) implements ClusterEvent {}
 
   /**
-   * A join token that expires, and admits {@code uses} machines, was issued. Only its SHA-256 in
-   * hex, the {@code fingerprint}, is stored.
+   * A join pass was issued: a join token that expires, and admits {@code uses} machines. Only its
+   * SHA-256 in hex, the {@code fingerprint}, is stored.
    */
   record JoinPassIssued(String id, String role, String fingerprint, Instant expiresAt, long uses)
       implements ClusterEvent {}
 
-  /** A node joined with the limited join token that has this id. */
   record JoinPassUsed(String id, NodeId node) implements ClusterEvent {}
 
   record JoinPassRevoked(String id) implements ClusterEvent {}
@@ -106,6 +102,6 @@ public sealed interface ClusterEvent {
   /** Events of this storage format may follow, which older releases cannot read. */
   record UpgradeFinished(int format) implements ClusterEvent {}
 
-  /** An operator chose the default settings of the release with this storage format. */
+  /** An operator switched the swarm to the default settings of the release with this format. */
   record DefaultsAdopted(int format) implements ClusterEvent {}
 }

@@ -34,25 +34,23 @@ import org.apache.pekko.stream.connectors.cassandra.javadsl.CassandraSessionRegi
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of a swarm that stores its events in Cassandra.
- *
- * <p>The embedded Raft journal is used in addition, but only to elect the leader; its only events
- * mark the starts of terms. Thread-safe.
+ * The journal of a swarm that stores its events in Cassandra. The embedded Raft journal is used
+ * only to elect the leader; its only events mark the starts of terms. Thread-safe.
  */
 public final class CassandraJournal implements SwarmJournal {
-  /** Longer than the driver's reconnect delay, so other managers can connect and report losses. */
+  /** Exceeds the driver's reconnect delay, so other managers can connect and report lost events. */
   private static final Duration LOSS_REPORT_WAIT = Duration.ofSeconds(5);
 
   private final ExtendedActorSystem system;
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
-  private final PayloadEncryptor sealer; // serializes and encrypts payloads
+  private final PayloadEncryptor sealer; // also serializes the events
   private final CommitTracker commits = new CommitTracker();
   private final LogGuard guard; // detects that Cassandra has lost events
   private final CassandraEventLog log;
   private final LeadershipNotifier leadership = new LeadershipNotifier();
-  private final JournalLoop loop;
+  private final JournalLoop loop; // the thread that reads and writes Cassandra
   private final UUID processId = UUID.randomUUID();
   private final Leadership.Subscription electionSubscription;
   private volatile @Nullable Tables tables;
@@ -98,7 +96,7 @@ public final class CassandraJournal implements SwarmJournal {
     var root = system.settings().config();
     var files = TailFiles.inJournal(Path.of(root.getString("skep.raft-journal.dir")));
     try {
-      // The tail is a copy of the newest rows on this manager's disk.
+      // The tail is a copy of the log's newest rows on this manager's disk, to detect their loss.
       var localTail = new LocalTail(files, LocalTail.Limits.of(root), clock);
       return new CassandraJournal(
           system, CassandraConfig.of(root), elections, node, cipher, localTail, clock);
@@ -107,7 +105,6 @@ public final class CassandraJournal implements SwarmJournal {
     }
   }
 
-  /** How long a new leader waits after an outage for other managers to report lost events. */
   private Duration lossReportWait() {
     return elections.managers().members().size() > 1 ? LOSS_REPORT_WAIT : Duration.ZERO;
   }
@@ -229,7 +226,7 @@ public final class CassandraJournal implements SwarmJournal {
             .getLong(CassandraConfig.PLUGIN + ".journal.target-partition-size");
     var connected = Tables.prepare(session, config.keyspace(), partitionSize);
     tables = connected;
-    // "may-found" is set while the swarm is created, when the keyspace may still be empty.
+    // "may-found" (may found a swarm) is set during swarm init, when the keyspace may be empty.
     var keyspace =
         new LogTakeover.Keyspace(
             config.keyspace(),

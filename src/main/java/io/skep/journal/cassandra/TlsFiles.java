@@ -26,12 +26,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The PEM files for TLS connections to Cassandra.
- *
- * @param trust the CA certificates that Cassandra's certificate must be signed by; if empty, those
- *     of the host
- * @param client this manager's certificate and key, if Cassandra requires client authentication
- * @param checkHost whether the host name must match the certificate
+ * The PEM files for TLS connections to Cassandra. Without {@code caFile}, the host's CAs are
+ * trusted. {@code client} is this manager's certificate and key, if Cassandra requires client
+ * authentication. With {@code checkHost}, the host name must match Cassandra's certificate.
  */
 public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean checkHost) {
   private static final char[] NO_PASSWORD = new char[0];

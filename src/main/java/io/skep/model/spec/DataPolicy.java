@@ -39,9 +39,9 @@ public sealed interface DataPolicy {
   }
 
   /**
-   * Returns the spec's policy. Without the label, that is {@link Never} if the service has the
-   * label {@link DataHosts#LABEL}, or is from a Compose file, whose containers stay with their
-   * volumes.
+   * Returns the spec's policy. Without the label, the policy is {@link Never} if the service names
+   * the hosts of its data ({@link DataHosts#LABEL}), or is from a Compose file, whose containers
+   * stay with their volumes.
    */
   static DataPolicy of(ServiceSpec spec, DataPolicy swarmDefault) {
     return declared(spec).orElse(ComposeService.isOfComposeFile(spec) ? new Never() : swarmDefault);
@@ -74,7 +74,7 @@ public sealed interface DataPolicy {
         || of(spec) instanceof MoveFreely;
   }
 
-  /** Returns the default that the swarm's labels set. It is never {@link MoveFreely}. */
+  /** Returns the default that the swarm's labels set, which cannot be {@link MoveFreely}. */
   static DataPolicy ofSwarm(@Nullable Map<String, String> labels) {
     return Optional.ofNullable(labels)
         .map(all -> all.get(LABEL))
@@ -83,7 +83,6 @@ public sealed interface DataPolicy {
         .orElse(DEFAULT);
   }
 
-  /** Validates a value as the swarm's default; returns the error, if any. */
   static Optional<String> validateDefault(String value) {
     return parse(value).filter(policy -> !(policy instanceof MoveFreely)).isPresent()
         ? Optional.empty()
@@ -101,6 +100,7 @@ public sealed interface DataPolicy {
     };
   }
 
+  /** Returns an error for the first data label that is unknown or has an invalid value. */
   static Optional<SpecFault> validate(ServiceSpec spec) {
     return labels(spec)
         .filter(label -> !label.getKey().equals(LABEL) || parse(label.getValue()).isEmpty())
@@ -118,7 +118,10 @@ public sealed interface DataPolicy {
         .findFirst();
   }
 
-  /** Returns the data labels. Container labels count too, so that misplacing one loses no data. */
+  /**
+   * Returns the data labels, except valid share labels and the hosts label. Container labels count
+   * too, so that misplacing a label loses no data.
+   */
   private static Stream<Map.Entry<String, String>> labels(ServiceSpec spec) {
     return Stream.concat(
             Stream.ofNullable(spec.labels()),

@@ -40,11 +40,11 @@ final class Builtins {
       case "lt" -> compare(chargeFor(arguments, budget)) < 0;
       case "le" -> compare(chargeFor(arguments, budget)) <= 0;
       case "gt" -> compare(chargeFor(arguments, budget)) > 0;
-      default -> compare(chargeFor(arguments, budget)) >= 0;
+      default -> compare(chargeFor(arguments, budget)) >= 0; // "ge"
     };
   }
 
-  /** Charges the size budget for string arguments, because comparing costs as much as writing. */
+  /** Charges string arguments to the size limit, as comparing costs as much as writing. */
   private static List<Object> chargeFor(List<Object> arguments, ExpansionBudget budget) {
     for (Object argument : arguments) {
       if (argument instanceof String text) {

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the published ports and writable storage (volumes and host paths) that pass from one
  * service of a deployment (the giver) to another (the taker), as when a service is renamed. The two
- * must never hold them at the same time, because two databases would corrupt their files.
+ * must never hold them at the same time, because two databases would corrupt their files. A step
+ * changes one service {@code from} one version {@code to} another.
  */
 public final class ExclusiveResources {
   private ExclusiveResources() {}
 
-  /** Whether the giver releases a published port that the taker acquires. */
   static boolean passesPort(ServiceStep giver, ServiceStep taker) {
     return !passed(giver, taker, ExclusiveResources::ports).isEmpty();
   }
@@ -53,7 +53,7 @@ public final class ExclusiveResources {
         .collect(Collectors.toSet());
   }
 
-  /** Whether a task of the giver may still write to passed storage, even on a node that is down. */
+  /** Whether a task of the giver may still write to handed-over storage, even on a down node. */
   static boolean stillWrites(SwarmView view, ServiceStep giver, ServiceStep taker) {
     Set<String> passed = handedOverStorage(giver, taker);
     return !passed.isEmpty()
@@ -63,6 +63,7 @@ public final class ExclusiveResources {
                 task ->
                     !task.state().isTerminal()
                         && writableStorage(task.spec()).anyMatch(passed::contains)
+                        // It is still meant to run, or has already been given a node.
                         && (task.isRunnable() || task.state().isAfter(TaskState.PENDING)));
   }
 
@@ -88,7 +89,6 @@ public final class ExclusiveResources {
         .toList();
   }
 
-  /** Whether the task has not ended, and is on a node that is not down. */
   static boolean isAlive(SwarmView view, Task task) {
     return !task.state().isTerminal()
         && Optional.ofNullable(task.nodeId())

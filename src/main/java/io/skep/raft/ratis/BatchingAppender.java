@@ -29,7 +29,7 @@ final class BatchingAppender extends GrpcLogAppender {
   private static final long CLIENT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Map<RaftPeerId, LogAppender> appenders;
-  private final StickySignal signal = new StickySignal("appender");
+  private final StickySignal signal = new StickySignal("appender"); // never loses a wake-up
   private volatile long sentAt = System.nanoTime() - BATCH_INTERVAL_NANOS;
   private volatile long clientWaitingAt = System.nanoTime() - CLIENT_WAIT_NANOS;
   private volatile long matchIndex = -1;
@@ -45,7 +45,6 @@ final class BatchingAppender extends GrpcLogAppender {
     this.appenders = appenders;
   }
 
-  /** Records the follower's progress after a reply. */
   void onReply(AppendEntriesReplyProto reply) {
     updateMatchIndexIfCaughtUp(reply);
     long match = getFollower().getMatchIndex();
@@ -134,7 +133,7 @@ final class BatchingAppender extends GrpcLogAppender {
     return request;
   }
 
-  /** False for a configuration entry that would make a leaving member stop voting too early. */
+  /** False for a configuration entry that would end a leaving member's vote while it is needed. */
   private boolean maySend(LogEntryProto entry) {
     return !entry.hasConfigurationEntry()
         || entry.getIndex() <= getRaftLog().getLastCommittedIndex()

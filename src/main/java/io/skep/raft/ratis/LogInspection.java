@@ -27,9 +27,8 @@ public final class LogInspection {
   private LogInspection() {}
 
   /**
-   * Checks every record of the log in {@code directory}, which need not exist.
-   *
-   * @throws LogCorruptException if a record is damaged or missing
+   * Checks the log in a directory that need not exist; throws {@link LogCorruptException} on
+   * damage.
    */
   public static Extent inspect(Path directory) throws IOException {
     var segments = segments(directory);
@@ -91,7 +90,7 @@ public final class LogInspection {
     long index = segment.first();
     while (!content.endsAt(offset)) {
       int end = content.endOfRecord(offset);
-      if (end < 0) {
+      if (end < 0) { // the record is damaged
         truncateTornTail(segment, content, offset, index);
         break;
       }
@@ -150,7 +149,6 @@ public final class LogInspection {
     return found;
   }
 
-  /** A file of the log, with the range of indexes in its name. */
   record Segment(Path file, long first, long last) {
     boolean isOpen() {
       return last == Long.MAX_VALUE;

@@ -39,7 +39,7 @@ public final class RaftMetadataFiles {
   private final Path directory;
   private final Map<String, FileTime> modifiedTimesOfCopies = new HashMap<>();
 
-  /** Manages the files in Ratis's directory {@code current}. */
+  /** {@code directory} is the one that Ratis names {@code current}. */
   public RaftMetadataFiles(Path directory) {
     this.directory = directory;
   }
@@ -69,11 +69,9 @@ public final class RaftMetadataFiles {
   }
 
   /**
-   * Restores damaged files from their copies. The member's last vote may be lost, so it continues
-   * in a higher term, in which it has not voted.
-   *
-   * @param newestTerm the latest term that this process has seen, -1 if it has just started
-   * @throws LogCorruptException if there is no copy
+   * Restores damaged files from their copies, or throws {@link LogCorruptException} without a copy.
+   * The member's last vote may be lost, so it continues in a higher term, in which it has not
+   * voted. {@code newestTerm} is the latest term that this process has seen, or -1 at its start.
    */
   public void repair(long newestTerm, String memberId) throws IOException {
     var configuration = directory.resolve(CONFIGURATION);
@@ -110,7 +108,6 @@ public final class RaftMetadataFiles {
     }
   }
 
-  /** The term; empty if the text is incomplete. */
   private static OptionalLong parseTerm(String text) throws IOException {
     var properties = new Properties();
     properties.load(new StringReader(text));

@@ -8,10 +8,15 @@ import java.util.stream.Collectors;
 /**
  * The fixed parts of the routing mesh's nftables table on the host: sets, maps and base chains.
  * Words in capitals are placeholders, which {@link #chains} fills in. A connection that another
- * node has forwarded has a conntrack mark, and its packets a packet mark; both contain that node's
- * number, and an XOR with SWITCH turns one mark into the other.
+ * node has forwarded has a conntrack mark (KEPT), and its packets have a packet mark; both contain
+ * that node's number, which NO_NUMBER masks out, and an XOR with SWITCH turns one into the other.
  */
 final class MeshBaseChains {
+
+  /**
+   * {@code self} pairs each node's address with its mesh address; {@code masked_*} has the ports to
+   * masquerade. {@code published} is for clients' connections, {@code own} for forwarded ones.
+   */
   static final String SETS_AND_MAPS =
       """
       set nodes { type ipv4_addr; }
@@ -85,7 +90,7 @@ final class MeshBaseChains {
 
   /**
    * The NAT chains. The bridges have the same subnets on all nodes, so connections from their
-   * containers are masqueraded. A late probe packet (from PROBER) must not reach a service.
+   * containers are masqueraded. A late test packet (from PROBER) must not reach a service.
    */
   private static final String NAT =
       """
@@ -177,10 +182,8 @@ final class MeshBaseChains {
   /**
    * Returns the chains. They jump to the chains of {@link MeshDnatRules}, and to four that the
    * caller must add: {@code strangers} (filters VXLAN senders), {@code names} (exempts DNS), {@code
-   * transit} (limits IPv6 forwarding) and {@code patience} (sets conntrack timeouts).
-   *
-   * @param hostDns whether the name server listens on the host
-   * @param tunnelAddress the source address of encrypted networks; empty if there are none
+   * transit} (limits IPv6 forwarding) and {@code patience} (sets conntrack timeouts). {@code
+   * tunnelAddress} is the source address of encrypted networks; empty if there are none.
    */
   static String chains(
       int vxlanPort, boolean hasPorts, boolean hostDns, String tunnelAddress, int meshMtu) {

@@ -57,7 +57,6 @@ final class TunnelReconciler {
         kernel, repairs, actual, desired.mtu(), Set.of(Address.of(desired.address())));
   }
 
-  /** Creates the device with the kernel's own WireGuard, and returns whether that worked. */
   static boolean addToKernel(Netlink kernel) {
     try {
       kernel.change(LinkChanges.add(new NewLink(Tunnel.DEVICE), "wireguard"));
@@ -103,7 +102,7 @@ final class TunnelReconciler {
         .remotes()
         .forEach(
             (key, remote) -> {
-              // Compares with the last desired endpoints, as WireGuard changes its own by roaming.
+              // Compare with the previous desired endpoint: roaming changes the actual one.
               if (!(remote.tunnelAddress() + "/32").equals(allowedIps.get(key))
                   || !remote.equals(before.remotes().get(key))) {
                 addCommand("does not know " + remote.tunnelAddress(), setPeerCommand(key, remote));

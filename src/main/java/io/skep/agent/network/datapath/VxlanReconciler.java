@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** Creates, repairs and removes Skep's VXLAN devices on this node. Touches no other device. */
 final class VxlanReconciler {
   private final Netlink kernel;
-  private final Repairs repairs;
+  private final Repairs repairs; // applies changes; collects differences and errors
 
   VxlanReconciler(Netlink kernel, Repairs repairs) {
     this.kernel = kernel;
@@ -57,7 +57,7 @@ final class VxlanReconciler {
     for (int i = 0; i < desired.size(); i++) {
       VxlanDevice removed = before.get(i).without(desired.get(i));
       VxlanDevice added = desired.get(i).without(before.get(i));
-      if (!removed.equals(added)) {
+      if (!removed.equals(added)) { // they are equal only if both have no entries
         repairs.applyRoutine(
             added.name(),
             () -> {

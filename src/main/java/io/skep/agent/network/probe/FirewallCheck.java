@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends probes through copies of a host's firewalls in a {@link ProbeHost}, a simulation of the
- * host in network namespaces: first through all, then the lost probes through each alone, and last
- * through all with the suggested allow rules added.
+ * Sends probes (test packets) through copies of a host's firewalls in a {@link ProbeHost}, a
+ * simulation of the host in network namespaces: first through all firewalls, then the lost probes
+ * through each firewall alone, and last through all firewalls with the suggested allow rules added.
  */
 final class FirewallCheck {
   /** New devices may drop the first SYN, and TCP retransmits it only after a second. */
@@ -93,7 +93,7 @@ final class FirewallCheck {
     return passed;
   }
 
-  /** Returns the probes that each firewall blocks alone. All are loaded before and afterwards. */
+  /** Returns the probes that each firewall blocks alone. Leaves all firewalls loaded again. */
   private static Map<Firewall, List<FirewallProbe>> findBlockingFirewalls(
       ProbeHost host, List<Firewall> loaded, List<FirewallProbe> blocked)
       throws IOException, InterruptedException {

@@ -48,12 +48,12 @@ final class PayloadVersions {
   private static final Pattern VERSIONED_NAME = Pattern.compile(".*\\.v([0-9]{1,9})");
 
   final List<PayloadStep> steps = new ArrayList<>();
-  final List<SharedObject> compared = new ArrayList<>(); // existing ones whose content was read
-  final List<SharedObject> outdated = new ArrayList<>(); // unused versions to prune
+  final List<SharedObject> compared = new ArrayList<>(); // versions whose content was read
+  final List<SharedObject> outdated = new ArrayList<>(); // unused old versions to prune
 
   private final Map<ObjectName, SharedObject> chosen = new HashMap<>();
   private final Set<String> takenNames = new HashSet<>();
-  private final SwarmView view;
+  private final SwarmView view; // the swarm's current state
   private final String stack;
   private final SecretBox box; // encrypts ("seals") and decrypts payloads
   private final Supplier<String> newIds;
@@ -102,7 +102,6 @@ final class PayloadVersions {
         .or(() -> view.shared().named(kind, name).map(id -> new SharedObject(kind, id, name)));
   }
 
-  /** Returns the existing versions, newest first. */
   private List<Version> versions(EntityKind kind, String name) {
     Map<?, Versioned<SealedPayload>> all =
         kind == EntityKind.SECRET ? view.shared().secrets() : view.shared().configs();
@@ -149,6 +148,7 @@ final class PayloadVersions {
     return labels;
   }
 
+  /** Whether the swarm would allow the object's removal, which means that nothing uses it. */
   private static boolean isUnused(SwarmView view, SharedObject object) {
     return (object.kind() == EntityKind.SECRET
             ? SecretConfigRules.of(new SecretId(object.id()), new RemovePayload())

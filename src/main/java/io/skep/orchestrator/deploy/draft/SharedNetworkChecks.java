@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * Checks that deploying a stack does not cut off other containers that share an engine network or a
- * namespace with its Compose project. Under Compose, they would stay connected. A link is a
- * container's membership in such a network, or in a namespace of another container, its owner.
+ * namespace with the Compose project that the stack replaces. Under Compose, they would stay
+ * connected. A link is a container's membership in such a network, or in a namespace of another
+ * container, its owner. The draft is the deployment's plan; a step is its change to one service.
  */
 record SharedNetworkChecks(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
@@ -44,7 +45,7 @@ record SharedNetworkChecks(
           foreignLinks(node, links.stream().filter(it -> it.network().equals(network)));
       String remedy = "declare it with name: %s and external: true".formatted(network);
       if (!others.isEmpty()) {
-        findings.refuseOrWarn(
+        findings.refuseOrWarn( // refuses if the first argument is true
             checks.usesComposeFormat() || checks.replacesProject(),
             "network " + network,
             "the stack would be cut off from %s, in the engine's network of that name; %s%s"

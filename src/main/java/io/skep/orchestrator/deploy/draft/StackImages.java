@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides how each service of a stack gets its image: from a registry, pinned by its ID and copied
  * between nodes, or not at all. The caller first runs the node queries and registry lookups that
- * this class lists. {@link ImageChoice} has the rules. A "login" is a set of registry credentials.
+ * this class lists. {@link ImageChoice} has the rules. A "login" is a set of registry credentials;
+ * a stored one is encrypted (sealed). A draft is a deployment's plan.
  *
  * @param hints what the client knows about the images
  * @param access what the permissions of the deployment's author allow for each service
@@ -40,7 +41,7 @@ public record StackImages(
   public enum ImageAccess {
     /** The author may not change the service, so no node is queried. */
     NONE,
-    /** Nodes are queried, but the author may not have images of this name sent to nodes. */
+    /** Nodes are queried, but unlike with PIN, the author may not have this image sent to nodes. */
     QUERY,
     PIN
   }
