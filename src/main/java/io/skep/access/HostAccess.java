@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects specs that reach outside their container, and so give control of the host.
+ * Detects specs that reach outside their container, and so give control of the host. Skep's labels
+ * can request host devices ({@link DeviceLabel}) and {@code docker run} options.
  *
  * <p>The test resource {@code privileged-fields.txt} classifies every spec field. The build fails
  * if a field is missing there, or if this class disagrees with it.

@@ -100,7 +100,7 @@ public final class ArchivedLog implements EventLog, AutoCloseable {
     return streamEntity(persistenceId, 1, Long.MAX_VALUE);
   }
 
-  /** History retention events are never hidden, because they describe earlier events. */
+  /** Never hides the events of history retention, because they are about earlier events. */
   @Override
   public Stream<StoredEvent> streamEntity(String persistenceId, long from, long to) {
     boolean isRetentionEntity = EntityKind.of(persistenceId) == EntityKind.HISTORY;

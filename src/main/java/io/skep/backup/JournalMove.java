@@ -104,10 +104,10 @@ public final class JournalMove {
         EventTarget target = CassandraKeyspace.target(cassandra, swarm.cipher())) {
       copied = copy(source, target);
     }
-    // This step switches the swarm to Cassandra. An interruption after it is harmless, because the
-    // old Raft journal can still serve for leader election.
+    // This step switches the swarm to Cassandra. An interruption after it is harmless: with
+    // Cassandra, Raft only elects the leader, and the old Raft journal can serve for that.
     JournalLocation.record(swarm.swarmDir(), JournalLocation.configured(cassandra));
-    Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY)); // spare disk space
+    Directories.delete(journal.resolve(SwarmJournal.RESERVE_DIRECTORY)); // disk space set aside
     Directories.move(journal, journal.resolveSibling("journal.until-" + copied.lastIndex()));
     return copied;
   }
@@ -136,8 +136,8 @@ public final class JournalMove {
                 newJournal, swarm.state().nodeId().value(), swarm.state().raftAddress())) {
       copied = copy(source, target);
     }
-    // The swarm uses Cassandra until the last step below. An interruption before it is harmless,
-    // because the new Raft journal, or an empty one, can serve for leader election.
+    // The swarm uses Cassandra until the last step below. An interruption before it is harmless:
+    // Raft then only elects the leader, for which the new Raft journal, or an empty one, can serve.
     if (Files.exists(journal)) {
       Directories.move(journal, tempPath("elections"));
     }

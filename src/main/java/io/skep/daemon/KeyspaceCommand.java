@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The commands {@code skep journal check} and {@code skep journal repair}, which find and restore
- * events missing from the Cassandra keyspace.
+ * events missing from the Cassandra keyspace. An instance is the picocli mixin that both share.
  */
 final class KeyspaceCommand {
   private static final int MAX_LISTED_EVENTS = 20;
@@ -105,7 +105,7 @@ final class KeyspaceCommand {
       Findings findings = acceptLoss ? keyspace.check() : null;
       List<String> abandoned = findings == null ? List.of() : findings.missing();
       if (findings != null && !abandoned.isEmpty()) {
-        List<Path> evidenceFiles =
+        List<Path> evidenceFiles = // moved-aside local copies
             keyspace.acceptLoss(findings, Instant.now(), RestoreCommand.currentUser());
         abandoned.forEach(each -> lines.add("abandoned: " + each));
         evidenceFiles.forEach(path -> lines.add("kept as evidence: " + path));
@@ -177,7 +177,7 @@ final class KeyspaceCommand {
       out.println(
           findings.missing().isEmpty()
               ? "Cassandra has all " + findings.expectedEvents() + " events."
-              // a later leader has reused the indexes of lost events
+              // "replaced": a later leader has reused the indexes of lost events
               : findings.replaced() ? REPLACED_EVENTS_ADVICE : outcome.advice());
     }
     out.flush();

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * gone, after a clean stop or a crash, its host answers probes and its containers keep running:
  * such a node is <i>away</i> for a grace period before it counts as down.
  *
- * <p>The "pace" is the factor by which a large swarm slows its heartbeats. If the {@code quiet}
- * setting is present, an unreachable node skips the silent stage, and is down after that much
- * silence ({@code takeover} if it has not registered yet). Times are nanoseconds of a monotonic
- * clock. Not thread-safe; owned by one actor.
+ * <p>Heartbeats come every second; the "pace" is the factor by which a large swarm slows them. If
+ * the {@code quiet} setting is present, an unreachable node skips the silent stage, and is down
+ * after that much silence ({@code takeover} if it has not registered yet). Times are nanoseconds of
+ * a monotonic clock. Not thread-safe; owned by one actor.
  */
 final class FailureDetector {
   /** After this many missed heartbeats a node is down, whatever gossip says; as in Swarm. */
@@ -42,7 +42,7 @@ final class FailureDetector {
   /** If more nodes are silent, as after a leader change, only those about to fail are probed. */
   private static final int MAX_PROBED_NODES = 100;
 
-  /** The heartbeat period of a swarm that sets none. */
+  /** The value of Docker's {@code --dispatcher-heartbeat} in a swarm that sets none. */
   static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
 
   private static final long PROBE_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
@@ -114,7 +114,7 @@ final class FailureDetector {
   private long lastCheckAt;
   private Frame.Pace pace = Frame.Pace.NORMAL;
 
-  /** When the latest of the previous leader's nodes registered with this leader. */
+  /** When an inherited node last registered with this leader. */
   private long lastArrivalAt;
 
   FailureDetector(FailureDetectorSettings settings, long now) {
@@ -134,7 +134,7 @@ final class FailureDetector {
 
   /**
    * Like {@link #expect}, for a node of the previous leader. Thousands of nodes cannot register at
-   * once, so silence alone counts only from the latest such registration.
+   * once, so unless the node is unreachable, its silence counts from the latest such registration.
    */
   void expectInherited(NodeId node, long now) {
     Watched state = new Watched(now, true);
@@ -201,7 +201,6 @@ final class FailureDetector {
     return TimeUnit.SECONDS.toNanos(pace.factor() - 1L);
   }
 
-  /** Stops watching a node that left the swarm or was removed. */
   void forget(NodeId node) {
     downLimiter.forget(node);
     watched.remove(node);
@@ -266,6 +265,7 @@ final class FailureDetector {
       }
       silentCount += state.reportedSilent || state.absence != null || due.containsKey(node) ? 1 : 0;
     }
+    // While most nodes are silent, only a batch goes down per interval; the rest wait as silent.
     for (NodeId node :
         downLimiter.admit(List.copyOf(due.keySet()), silentCount, watched.size(), now)) {
       watched.remove(node);
@@ -316,7 +316,7 @@ final class FailureDetector {
       return false;
     }
     boolean unreachable = signs.unreachable().contains(node);
-    if (state.unregistered) { // The election used up part of its timeout.
+    if (state.unregistered) { // The leader election took part of its timeout.
       return unreachable
           && now - state.heardAt
               >= Math.max(
@@ -349,10 +349,7 @@ final class FailureDetector {
         + extraIntervalNanos();
   }
 
-  /**
-   * Checks a node whose daemon is gone. If its host stops answering as well, it has crashed, was
-   * shut down or is cut off.
-   */
+  /** Checks a node whose daemon is gone. It fails sooner if its host stops answering as well. */
   private @Nullable Transition checkAway(
       NodeId node, Watched state, Absence absence, LifeSigns signs, long now, Duration period) {
     Duration quiet = settings.quiet();
@@ -365,7 +362,7 @@ final class FailureDetector {
       return new Transition(
           node, Stage.DOWN, absence.reason + "; not back within " + seconds + " s");
     }
-    // If the host went down before the first probe, only its reboot proves that probes work.
+    // If the host never answered, only seeing it rebooted proves that probes can reach it.
     if (signs.onlyDaemonGone().test(node)
         || (absence.answeredAt == null && signs.rebooted().test(node))) {
       absence.answeredAt = now;

@@ -143,7 +143,6 @@ public final class GossipCells {
             .anyMatch(each -> !each.alone() && each.missing().contains(node));
   }
 
-  /** Drops all reports, as when this manager stops being the leader. */
   synchronized void clear() {
     cells.clear();
     cellByNode.clear();

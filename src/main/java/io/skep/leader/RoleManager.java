@@ -64,7 +64,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
   private final Leadership.Subscription subscription;
   private final ViewListener listener;
 
-  /** A new reachability is recorded only if two checks agree, to ignore short outages. */
+  /** The last check's results. To ignore short outages, two checks must agree on a change. */
   private Map<NodeId, ManagerStatus> previousStatuses = Map.of();
 
   private boolean busy;
@@ -158,7 +158,7 @@ public final class RoleManager extends AbstractBehavior<RoleManager.Message> {
         .orElseGet(() -> view.nodes().isEmpty());
   }
 
-  /** Removes the member and clears its status, which a quick re-promotion would show as stale. */
+  /** Removes the member and clears its status, which would be stale after a new promotion. */
   private CompletionStage<?> remove(Manager member) {
     var log = LOG;
     log.info("removing manager {} from the Raft group", member.id());

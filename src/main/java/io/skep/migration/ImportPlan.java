@@ -22,17 +22,16 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Plans the import of a Docker Swarm into Skep: host by host while the old swarm runs, or as a
- * whole once it has stopped. Objects whose names exist in Skep stay unchanged.
- *
- * @param suppliedSecrets the names of the secrets whose content the user has supplied
+ * Plans the import of a Docker Swarm (source) into Skep (target): host by host while the old swarm
+ * runs, or as a whole once it has stopped. Objects whose names exist in Skep stay unchanged. {@code
+ * suppliedSecrets} names the secrets whose content the user has supplied.
  */
 public record ImportPlan(
     Inventory source, Inventory target, Set<String> suppliedSecrets, ImportScope scope) {
-  /** The availability of a node from its join in a migration until it gets its old labels. */
+  /** The availability with which a migrated node joins Skep, until it gets its old labels. */
   public static final String JOIN_AVAILABILITY = "pause";
 
-  /** Returns the volumes and paths to look for on the nodes of the target. */
+  /** Returns the local volumes and host paths of services to look for on the target's nodes. */
   public List<String> dataToLocate() {
     return services().dataToLocate().distinct().toList();
   }
@@ -113,6 +112,7 @@ public record ImportPlan(
     return managers.size() == 1 ? Optional.of(managers.getFirst().hostname()) : Optional.empty();
   }
 
+  /** Plans to copy an old node's labels and availability to the Skep node of that host name. */
   private ImportStep nodeStep(Inventory.Node old) {
     String name = old.hostname();
     boolean isWholeSwarm = scope instanceof ImportScope.WholeSwarm;

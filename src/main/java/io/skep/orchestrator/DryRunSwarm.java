@@ -56,7 +56,7 @@ public final class DryRunSwarm {
     listener.onEvent(before, view, next);
   }
 
-  /** Executes a task or service command as the named system component, and ignores other kinds. */
+  /** Executes a task or service command in the name of {@code planner}; ignores other kinds. */
   public void execute(PlannedCommand command, String planner, Instant now) {
     Meta meta = new Meta(now, Principal.system(planner), Cause.event(command.cause()));
     switch (command) {

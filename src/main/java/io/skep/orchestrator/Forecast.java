@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Predicts the effect of a change to a service. Runs the real planner, scheduler and state machines
  * on a copy of the swarm's state (the view), with simulated agents that react immediately and tasks
- * that never fail. Canaries are promoted and never rolled back. Nothing is persisted.
+ * that never fail. Canaries (an update's trial tasks) are promoted and never rolled back. Nothing
+ * is persisted.
  */
 public final class Forecast {
   /** The forecast ends as incomplete after this many rounds, plus some for each task. */
@@ -61,10 +62,10 @@ public final class Forecast {
   /** The tasks that have changed since the simulated agents last handled them. */
   private final Set<TaskId> changedTasks;
 
-  /** Whether a task's start is recorded when it runs, rather than when it is assigned a node. */
+  /** Whether to record a task's start when it runs, rather than when it is assigned a node. */
   private boolean startsWhenRunning;
 
-  /** The local volumes left behind by tasks that are assigned but not yet running. */
+  /** For assigned tasks that do not run yet: their local volumes that stay on other nodes. */
   private final Map<TaskId, List<LeftData>> leftBehindByTask = new HashMap<>();
 
   private Instant now;
@@ -82,9 +83,8 @@ public final class Forecast {
   }
 
   /**
-   * An action on a task.
+   * An action on a task, {@code delay} after the change.
    *
-   * @param delay the time since the change
    * @param volumesLeftBehind the local volumes that a new task starts without
    * @param canary whether the task is a canary at that time
    */
@@ -96,7 +96,6 @@ public final class Forecast {
       Duration delay,
       List<LeftData> volumesLeftBehind,
       boolean canary) {
-    /** Returns the nodes on which these actions start tasks. */
     public static List<NodeId> startNodes(List<Action> actions) {
       return actions.stream()
           .filter(action -> action.kind() == Kind.START)
@@ -113,13 +112,7 @@ public final class Forecast {
     }
   }
 
-  /**
-   * The result of a forecast.
-   *
-   * @param actions the actions, in order of time
-   * @param duration the time from the change to the end
-   * @param converged whether the service converged within the limits of a forecast
-   */
+  /** The actions are in time order. {@code converged} is false if a limit ended the forecast. */
   public record Outcome(
       SwarmView finalView, List<Action> actions, Duration duration, boolean converged) {
     public Outcome {
@@ -159,8 +152,8 @@ public final class Forecast {
   }
 
   /**
-   * Predicts the effect on a service of a drain that is already in the view. A replacement is
-   * assigned ahead of its turn, so its start is listed when it runs.
+   * Predicts the effect on a service of a drain that is already in the view. A replacement task
+   * gets its node long before it may start, so its start is listed when it runs.
    */
   static Outcome ofDrain(
       SwarmView view, ServiceId id, Instant now, Supplier<TaskId> ids, ForecastBudget budget) {
@@ -201,7 +194,7 @@ public final class Forecast {
             Stream.concat(Stream.ofNullable(plan.wakeAt()), scheduler.nextDeadline(id).stream())
                 .min(Instant::compareTo)
                 .orElse(null);
-        if (wakeAt == null) {
+        if (wakeAt == null) { // no events and no timers: converged
           return true;
         }
         if (wakeAt.isAfter(start.plus(MAX_SIMULATED_TIME))) {
@@ -216,7 +209,7 @@ public final class Forecast {
   private void simulateManualPromotion() {
     CanaryProgress.of(swarm.view(), id)
         .filter(canaries -> canaries.isReady() && canaries.policy().promoteAfter() == null)
-        // The command names the canaries' revision.
+        // since() is the service revision of the canaries.
         .map(canaries -> new ServiceCommand.PromoteCanaries(canaries.phase().since()))
         .ifPresent(
             promote -> execute(new PlannedCommand.ToService(id, promote, swarm.view().index())));

@@ -22,10 +22,9 @@ import java.util.stream.Stream;
  * Chooses the slots (replica numbers) that a replicated service keeps or fills when it is scaled.
  * Slots that own data come first, whether they run or not. The data is in a local volume (whose
  * node is its "home"), or in a cluster volume that the slot (its "keeper") picked from a volume
- * group.
+ * group. "Wanted" tasks should run. Canaries are an update's trial tasks.
  *
- * @param dataLastUsed for each slot number with data, the log index at which the data were last
- *     used
+ * @param dataLastUsed for each slot with data, the log index at which the data was last used
  */
 record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
 
@@ -69,6 +68,7 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
     order.sort(
         Comparator.comparing((SlotTasks slot) -> !slot.isRunning())
             .thenComparingLong(SlotChoice::number));
+    // Rank each slot among those on its node, so that the most loaded nodes lose slots first.
     Map<Long, Integer> rankOnNode = new HashMap<>();
     Map<NodeId, Integer> countOnNode = new HashMap<>();
     for (SlotTasks slot : order) {
@@ -90,7 +90,7 @@ record SlotChoice(Map<Long, Long> dataLastUsed, Service service) {
     return kept;
   }
 
-  /** Such slots are kept, as an update may scale down while its promoted canary tasks serve. */
+  /** An update may scale down while its promoted canaries serve, so their slots are kept. */
   private boolean hasPromotedCanary(SlotTasks slot) {
     return !service.hasNoOpenUpdate()
         && slot.wantedTasks().stream().anyMatch(task -> CanaryOutcome.isPromoted(service, task));

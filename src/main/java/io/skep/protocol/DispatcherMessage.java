@@ -12,10 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The messages from a node's agent to the leader's dispatcher, which assigns it tasks. */
 public interface DispatcherMessage {
   /**
-   * Opens a session; answered by a complete {@link AgentMessage.Assignments}.
-   *
-   * @param needPayloads tasks whose containers need their secrets and configs again, because the
-   *     node kept them only in memory and has lost them
+   * Opens a session; answered by a complete {@link AgentMessage.Assignments}. The tasks in {@code
+   * needPayloads} need their secrets and configs again, as the node has lost its in-memory copy.
    */
   record Register(
       NodeId node,
@@ -32,10 +30,9 @@ public interface DispatcherMessage {
     }
   }
 
-  /** The node's description has changed. */
   record Describe(NodeId node, NodeDescription description) implements DispatcherMessage {}
 
-  /** Task status reports; answered by {@link AgentMessage.ReportsStored} once stored. */
+  /** Task status reports; answered by {@link AgentMessage.ReportsStored} with the batch number. */
   record Reports(NodeId node, long batch, List<TaskReport> reports, ActorRef<AgentMessage> agent)
       implements DispatcherMessage {
     public Reports {
@@ -44,11 +41,10 @@ public interface DispatcherMessage {
   }
 
   /**
-   * The node is alive. There is no answer, except {@link AgentMessage.RegisterAgain} if the
-   * dispatcher has no session with this agent.
+   * The node is alive, and has these current faults, such as a full disk. There is no answer,
+   * except {@link AgentMessage.RegisterAgain} if the dispatcher has no session with this agent.
    *
    * @param at the time by the node's clock; null from a release that does not send it
-   * @param conditions all current faults of the node, such as a full disk
    */
   record Heartbeat(
       NodeId node,
@@ -87,7 +83,7 @@ public interface DispatcherMessage {
     }
   }
 
-  /** The answer to an {@link AgentMessage.Ask}. */
+  /** The answer to the leader's request ({@link AgentMessage.Ask}) with this id. */
   record Answer(long id, AgentAnswer answer) implements DispatcherMessage {}
 
   /**

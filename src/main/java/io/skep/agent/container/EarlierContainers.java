@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds running containers that a task must wait for (see {@link SingleWriterRule}), and stops the
- * containers that former nodes have left on this host. Thread-safe.
+ * Finds running containers that a task must wait for, so that its volumes have a single writer, and
+ * stops the containers that former nodes have left on this host. Thread-safe.
  *
  * <p>A former node has no Skep daemon on this host, and is known to have belonged to this swarm:
  * either a restored backup lists it, or one of its containers has the ID of one of the swarm's
@@ -45,7 +45,7 @@ public final class EarlierContainers {
   /** The tasks that the managers want to run here, by ID. */
   private final Map<String, AssignedTask> desiredTasks = new ConcurrentHashMap<>();
 
-  /** The last error from stopping a task's container, by task ID. */
+  /** The last error from stopping a task's container. */
   private final Map<String, String> stopErrors = new ConcurrentHashMap<>();
 
   private final Set<String> stopping = ConcurrentHashMap.newKeySet();

@@ -29,7 +29,7 @@ record SlotVolumes(Engine engine) {
         && AnonymousVolumes.areKept(task.serviceLabels());
   }
 
-  /** Returns the mounts plus the image's volumes, with a name for each anonymous volume. */
+  /** Returns the mounts plus the image's VOLUME paths, with a name for each anonymous volume. */
   @Nullable List<Mount> withVolumeNames(AssignedTask task, @Nullable List<Mount> specMounts) {
     if (!keepsAnonymous(task)) {
       return specMounts;
@@ -96,7 +96,7 @@ record SlotVolumes(Engine engine) {
 
   /**
    * Whether the leader has a record of the volume. A recorded volume is chosen even if it is
-   * missing, so that the check before the start detects the loss.
+   * missing, so that {@code VolumeGate} detects the loss before the container starts.
    */
   private static boolean isRecorded(AssignedTask task, String volume) {
     return Stream.ofNullable(task.dependencies().localVolumes())

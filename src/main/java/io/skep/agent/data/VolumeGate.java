@@ -27,19 +27,19 @@ import org.slf4j.LoggerFactory;
  * not start on a volume that has lost its files, nor while another instance of the same program
  * writes to the volume. Also reports the state of volumes to the leader.
  *
- * <p>A volume is marked by storing an ID beside its data. The marker also says whether the volume
- * had files while idle, so that finding it empty later means data loss. A volume is "claimed" while
- * it is being moved to another node. Thread-safe. Methods block, and throw {@link EngineException}
- * if a retry may help.
+ * <p>A volume is "marked" by storing an ID beside its data. The marker also says whether the volume
+ * had files while idle; if it {@code keepsFiles}, finding it empty later means data loss. A volume
+ * is "claimed" while it is being moved to another node. Its "services" are those whose data it
+ * holds, and its "users" are the containers that mount it. A container "allows sharing" by a label.
+ *
+ * <p>Thread-safe. Methods block, and throw {@link EngineException} if a retry may help.
  */
 public final class VolumeGate {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeGate.class);
 
   /**
-   * A container that is about to be created or started.
-   *
-   * @param mounts for each volume name, whether the container may write to the volume
-   * @param expected the leader's records of at least those volumes
+   * A container about to be created or started. {@code mounts} says for each volume name whether it
+   * is writable, and {@code expected} has the leader's records of at least those volumes.
    */
   public record Request(
       VolumeWriter container, Map<String, Boolean> mounts, List<ExpectedVolume> expected) {
@@ -52,15 +52,9 @@ public final class VolumeGate {
     }
   }
 
-  /** Why a container must wait. */
   public sealed interface Obstacle {}
 
-  /**
-   * A volume has lost its files.
-   *
-   * @param isKnownToLeader whether the leader already knows of the loss
-   * @param restoringContainer the container that is restoring the files; empty if there is none
-   */
+  /** A volume has lost its files; {@code restoringContainer}, if not empty, is restoring them. */
   public record LostVolume(
       String volume,
       CopyState state,
@@ -191,7 +185,7 @@ public final class VolumeGate {
                       .filter(each -> each.writes(volume.name()))
                       .map(each -> withImageDefaults(each.container())))
               .filter(each -> !each.container().equals(request.container().container()))
-              // Conflicts on a WATCHED volume are reported, but block no container.
+              // In sharing mode WATCHED, conflicts are reported but block no container.
               .filter(_ -> volume.sharing() != ExpectedVolume.Sharing.WATCHED)
               .filter(each -> conflicts(withImageDefaults(request.container()), each, volume))
               .findFirst();
@@ -202,7 +196,7 @@ public final class VolumeGate {
     return Optional.empty();
   }
 
-  /** Marks a task's writable volumes, clearing filledWhileIdle; skips lost ones still needed. */
+  /** Marks the volumes that a task writes as not idle, except lost ones that a service needs. */
   private void markForTask(Request request) throws IOException {
     for (String name : new TreeSet<>(request.mounts().keySet())) {
       ExpectedVolume volume =
@@ -285,6 +279,7 @@ public final class VolumeGate {
       return Optional.of(
           new LostVolume(volume.name(), state, movedTo.orElse(""), volume.state().isLost(), ""));
     }
+    // The disk shows no loss. A recorded loss ends if the absent disk is back or nobody restores.
     if (!volume.state().isLost()
         || (volume.state() == CopyState.MISSING
             && found.validId().equals(volume.id())

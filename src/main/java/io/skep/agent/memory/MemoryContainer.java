@@ -117,7 +117,7 @@ final class MemoryContainer {
   }
 
   Map<String, String> labels() {
-    return TaskLabels.withCurrentTask(name, request.labels());
+    return TaskLabels.withCurrentTask(name, request.labels()); // a later task may have reused it
   }
 
   boolean hasLabels(Map<String, @Nullable String> labels) {
@@ -180,7 +180,7 @@ final class MemoryContainer {
         null,
         port.protocol(),
         port.targetPort(),
-        port.publishedPort() == 0 ? 32768 : port.publishedPort(),
+        port.publishedPort() == 0 ? 32768 : port.publishedPort(), // the first ephemeral port
         PublishMode.HOST.toString());
   }
 }

@@ -46,18 +46,18 @@ public final class NodeNetworks implements ContainerNetworks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeNetworks.class);
   private static final int MAX_REPORTED_REPAIRS = 20;
 
-  /** How long a round waits for the Docker Engine before it uses the cached containers. */
+  /** How long a reconciliation round waits for the Docker Engine before using cached containers. */
   private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(1);
 
   private final NodeId self;
   private final NetworkEngine engine;
   private final Runnable releaseLock;
-  private final TunnelKeys keys;
+  private final TunnelKeys keys; // for WireGuard, which encrypts networks
 
   /** Used only by the reconciliation thread, until that has ended. */
   private final HostNetworks host;
 
-  private final FaultFinder faultFinder;
+  private final FaultFinder faultFinder; // runs network probes for diagnoses
   private final LocalContainers containers;
   private final NetworkReconcileLoop loop;
   private final LeaderlessWatch leaderless;
@@ -140,7 +140,7 @@ public final class NodeNetworks implements ContainerNetworks {
     }
   }
 
-  /** Removes a network from the engine. If it had no tasks, no task's removal would do that. */
+  /** Removes a network from the engine. Otherwise only the removal of a task in it does that. */
   private void release(String network) {
     try {
       engine.releaseNetwork(network);
@@ -241,11 +241,11 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   private void watchEngineEvents() {
-    faultFinder.cleanUp();
+    faultFinder.cleanUp(); // removes probes that a killed daemon left behind
     while (!loop.isClosed()) {
       try {
         if (engine.forwardsIpv6ForSwarm()) {
-          RouterSolicitations.restoreRoutes();
+          RouterSolicitations.restoreRoutes(); // forwarding drops router-advertised routes
         }
         engine.watchNetworks(
             () -> {
@@ -298,7 +298,7 @@ public final class NodeNetworks implements ContainerNetworks {
     }
 
     @Override
-    public boolean isMonitoring() {
+    public boolean isMonitoring() { // whether kernel changes are reported, or need not be
       return host.isMonitoring() || !loop.state().nodes().containsKey(self.value());
     }
   }

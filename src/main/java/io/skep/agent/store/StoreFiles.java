@@ -140,7 +140,7 @@ public final class StoreFiles {
       if (!Files.isDirectory(directory)) {
         Files.createDirectories(directory);
       }
-      AtomicFile.replace(file, content.get(), AtomicFile.PUBLIC);
+      AtomicFile.replace(file, content.get(), AtomicFile.PUBLIC); // mode 0644
       return;
     }
     Path temporary = AtomicFile.temporaryOf(file);

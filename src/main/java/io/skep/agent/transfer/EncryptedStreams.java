@@ -81,7 +81,7 @@ public final class EncryptedStreams {
     }
   }
 
-  /** Closes the output and waits for the peer to do the same, or the peer could lose data. */
+  /** Closes the output and waits for the peer to close its own, so that the peer loses no data. */
   public void finish() throws IOException {
     writer.close();
     var _ = reader.transferTo(OutputStream.nullOutputStream());

@@ -45,9 +45,10 @@ import java.util.regex.Pattern;
  * create or start a container that would be a second writer of a volume, or get an empty one in
  * place of a service's data, and keeps needed volumes from being removed.
  *
- * <p>A service's Compose twin is a container that Docker Compose runs for that same service.
- * Expected volumes are those that the leader lists for this node. A move transfers volumes between
- * nodes. The {@code mounts} maps tell for each volume name whether it is mounted writable.
+ * <p>A service's "Compose twin" is a container that Docker Compose runs for that same service.
+ * "Expected" volumes are those that the leader lists for this node, and {@link LocalData} has the
+ * swarm's records of all local volumes. A "move" between nodes "claims" its volumes. The {@code
+ * mounts} maps tell for each volume name whether it is mounted writable.
  */
 public record VolumeGuard(
     EngineProxy engineProxy, Supplier<ExpectedVolumeStore> volumeStore, SwarmLifecycle lifecycle) {
@@ -70,7 +71,7 @@ public record VolumeGuard(
         THREADS);
   }
 
-  /** Returns the volumes that a prune must skip; {@code alsoNamed} is its {@code --all}. */
+  /** Returns the volumes that a prune must skip; {@code alsoNamed} is the prune's {@code --all}. */
   public CompletionStage<SparedVolumes> pruneExclusions(boolean alsoNamed) {
     return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
   }
@@ -167,7 +168,7 @@ public record VolumeGuard(
   private static ApiResponse withWarnings(ApiResponse created, List<String> warnings) {
     if (warnings.isEmpty()
         || created.status() != 201
-        || !(BackingNetworkJson.parseBody(created) instanceof ObjectNode body)) {
+        || !(BackingNetworkJson.parseBody(created) instanceof ObjectNode body)) { // parses any JSON
       return created;
     }
     warnings.forEach(body.withArray("/Warnings", JsonNode.OverwriteMode.NULLS, true)::add);
@@ -208,11 +209,11 @@ public record VolumeGuard(
         lifecycle
             .localNodeId()
             .flatMap(id -> data.find(id, name))
-            .filter(it -> !data.users().isLeftoverOfJobs(it));
+            .filter(it -> !data.users().isLeftoverOfJobs(it)); // empty, and used only by jobs
     if (localRecord.isPresent()) {
       return DataRisks.unusedCopyWarning(data, localRecord.get());
     }
-    if (host.files().inspect(name).files() != CopyState.EMPTY) {
+    if (host.files().inspect(name).files() != CopyState.EMPTY) { // the copy here may hold data
       return Optional.empty();
     }
     for (VolumeRecord record : data.recordsNamed(name)) {
@@ -286,11 +287,11 @@ public record VolumeGuard(
         .whenComplete((_, _) -> gate.endStart(check));
   }
 
-  /** Describes a container as a standalone one, even if a user starts that of an ended task. */
+  /** Describes a container as belonging to no task, even if it is an ended task's container. */
   private static VolumeWriter standaloneWriter(String name, JsonNode config) {
     VolumeWriter writer = ContainerConfigs.writer(name, config);
     Map<String, String> labels = new TreeMap<>(writer.labels());
-    labels.put(TaskLabels.TASK_NAME, "-");
+    labels.put(TaskLabels.TASK_NAME, "-"); // matches no container's name
     return new VolumeWriter(name, labels, writer.program());
   }
 

@@ -31,7 +31,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
   /** Shorter prefixes match only local containers, so that a name like {@code db} is not an ID. */
   private static final int MIN_ID_PREFIX_LENGTH = 4;
 
-  /** The infix between service and slot in the name of a one-off task, from {@code skep run}. */
+  /** What precedes the slot in the name of a one-off ({@code skep run}) task, as in web.run.1. */
   private static final String ONE_OFF_INFIX = "run.";
 
   /** Ranks a slot's containers: running first, then those that have run, then the newest. */
@@ -40,7 +40,6 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
           .thenComparing(each -> each.task.state().isAfter(TaskState.READY))
           .thenComparing(each -> each.task.createdAt());
 
-  /** Returns the container; empty if the task has none yet. */
   public static Optional<TaskContainer> of(SwarmView view, TaskId id) {
     return view.task(id)
         .map(Versioned::value)
@@ -139,7 +138,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
     return tasks.flatMap(id -> of(view, id).stream());
   }
 
-  /** A restarted task may reuse its predecessor's container, which then has the newer name. */
+  /** Returns the container under its current task: a slot's next task may reuse and rename it. */
   private TaskContainer withCurrentOwner(SwarmView view) {
     TaskId taskId = new TaskId(name.substring(name.lastIndexOf('.') + 1));
     return of(view, new SlotContainers(view).containerOwner(taskId)).orElse(this);

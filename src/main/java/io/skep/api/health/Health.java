@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class Health {
   public static final String OK = ComponentHealth.OK;
 
-  /** Longer than requests wait for a leader, so that their error message arrives in time. */
+  /** Longer than an API request waits for a leader, so that a check gets that request's error. */
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String LOCKED_MESSAGE =
@@ -63,7 +63,7 @@ public final class Health {
     this.internalStatus = internalStatus;
   }
 
-  /** All known problems, without sending requests; for {@code docker info}. */
+  /** Returns all known problems, without sending requests; for {@code docker info}. */
   public List<String> knownProblems() {
     return knownStatuses().values().stream().filter(message -> !message.equals(OK)).toList();
   }
@@ -116,10 +116,7 @@ public final class Health {
     return cause instanceof ApiException refusal ? refusal.message() : String.valueOf(cause);
   }
 
-  /**
-   * Checks that there is a leader with a majority. Needs a round trip, because a leader may have
-   * been replaced without noticing.
-   */
+  /** Checks for a leader with a majority by a round trip, as a deposed leader may not know it. */
   private CompletableFuture<String> checkLeader(ActiveSwarm swarm) {
     return withTimeout(
             swarm.leader().upToDate().thenApply(ignored -> OK),

@@ -39,7 +39,7 @@ final class VolumePruning implements Handler {
 
   private final EngineProxy engineProxy;
 
-  // Its argument is whether the prune includes named volumes.
+  // Returns the volumes that services need, given whether the prune includes named volumes.
   private final Function<Boolean, CompletionStage<SparedVolumes>> neededVolumes;
 
   VolumePruning(
@@ -50,7 +50,7 @@ final class VolumePruning implements Handler {
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    List<String> all = request.filters(400).get("all");
+    List<String> all = request.filters(400).get("all"); // 400: the status if malformed
     boolean includeNamed =
         engineProxy.responseVersion(request).compareTo(ALL_FILTER_VERSION) < 0
             || (all != null && TRUE.containsAll(all));

@@ -22,10 +22,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to create a subscription to events.
- *
- * @param after the event or time after which delivery starts; empty for new events only
- * @param key signs the requests to the webhook; empty if there is no webhook
+ * A request to create a subscription to events. Delivery starts {@code after} an event or a time,
+ * or else with new events. The {@code key} signs the requests to the webhook, if there is one.
  */
 record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional<SigningKey> key) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,63}");
@@ -41,7 +39,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
             text(json, "service"),
             text(json, "principal"),
             types(json.path("types")),
-            json.path("commands").asBoolean()); // only what users did themselves
+            json.path("commands").asBoolean()); // only events that users caused directly
     JsonNode webhook = json.path("webhook");
     Optional<When> after =
         json.has("after") ? Optional.of(parseAfter(json, now)) : Optional.empty();
@@ -54,6 +52,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
             new SubscriptionSpec(name, events, null), after, Optional.empty());
   }
 
+  /** Parses the field {@code after}: a number is an event index, and a string is a time. */
   private static When parseAfter(JsonNode json, Instant now) {
     String text = json.path("after").textValue();
     return text == null
@@ -67,7 +66,7 @@ record SubscriptionRequest(SubscriptionSpec spec, Optional<When> after, Optional
     List<String> types = new ArrayList<>();
     json.forEach(type -> types.add(type.asText()));
     try {
-      var _ = new EventTypes(Set.copyOf(types));
+      var _ = new EventTypes(Set.copyOf(types)); // throws for an unknown type
       return types.isEmpty() ? null : types;
     } catch (IllegalArgumentException unknown) {
       throw new ApiException(400, String.valueOf(unknown.getMessage()));

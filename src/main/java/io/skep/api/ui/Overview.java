@@ -58,11 +58,8 @@ record Overview(
   record Row(Fingerprint fingerprint, Action read, String json) {}
 
   /**
-   * A fingerprint of the objects that a row is computed from; it changes if any of them does.
-   *
-   * @param index the index of the latest event of any of these objects
-   * @param tasks the number of tasks, because a removed task leaves no index behind
-   * @param nodes the number of nodes, for the same reason
+   * Changes if any object that a row is computed from does. {@code index} is that of their latest
+   * event. Tasks and nodes are also counted, because a removed one leaves no index behind.
    */
   record Fingerprint(long index, int tasks, int nodes) {
     Fingerprint withTasks(SwarmView view, Set<TaskId> ids) {
@@ -74,7 +71,9 @@ record Overview(
     }
   }
 
-  /** A service with its health. Its volumes' faults change without a service or task event. */
+  /**
+   * A service with its health. The faults of its volumes can change while the fingerprint stays.
+   */
   record ServiceEntry(
       Fingerprint fingerprint,
       List<DataFault> faults,

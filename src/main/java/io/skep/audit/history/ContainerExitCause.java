@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * with the API requests that nodes have recorded in the audit log.
  */
 public final class ContainerExitCause {
-  /** A signal sent longer than this before the exit is assumed to have been survived. */
+  /** The program is assumed to have survived a signal sent more than this before its exit. */
   private static final Duration SIGNAL_WINDOW = Duration.ofMinutes(1);
 
   /** How long after the exit a request may appear and still be its cause, due to clock skew. */
@@ -48,10 +48,8 @@ public final class ContainerExitCause {
   private static final int MAX_REQUESTS_SHOWN = 4;
 
   /**
-   * An API request that acted on the container. It is logged after its response.
-   *
-   * @param signal the signal of a kill; empty for SIGKILL and for other actions
-   * @param isConfirmed whether it is known to have succeeded
+   * An API request that acted on the container; confirmed if it is known to have succeeded. It is
+   * logged after its response. {@code signal} is empty for SIGKILL and for actions other than kill.
    */
   private record ContainerRequest(
       String who,
@@ -63,7 +61,7 @@ public final class ContainerExitCause {
     /** Whether this request may have caused the exit, and was not survived by the program. */
     boolean mayExplain(Ending ending, Instant end, boolean wasKilled) {
       Integer observedSignal = wasKilled ? Integer.valueOf(Signals.SIGKILL) : ending.signal();
-      int sentSignal = signal.isEmpty() ? Signals.SIGKILL : Signals.number(signal);
+      int sentSignal = signal.isEmpty() ? Signals.SIGKILL : Signals.number(signal); // 0: unknown
       return requestedAt.isBefore(end.plus(MAX_CLOCK_SKEW))
           && switch (action) {
             case "kill" ->
@@ -82,7 +80,7 @@ public final class ContainerExitCause {
    * Adds lines about the containers of the report's task and its predecessor, or of the service's
    * most recently failed task. A {@link SwarmView} is the swarm's state at one log index.
    *
-   * @param chain the causes from which the report was created
+   * @param chain the events from which the report was created, the latest first
    * @param viewBefore returns the swarm's state before the event with a given index
    */
   public static CauseReport addTo(
@@ -106,7 +104,7 @@ public final class ContainerExitCause {
                           id,
                           task.value(),
                           requestEvents(events, id),
-                          now.horizon().time())) // the history is complete from then on
+                          now.horizon().time())) // retention has removed nothing after this time
               .orElse(List.of())) {
         long position = lines.stream().takeWhile(each -> each.time().isAfter(line.time())).count();
         lines.add((int) position, line);
@@ -140,7 +138,7 @@ public final class ContainerExitCause {
     EntityEvents entityEvents = events.apply(EntityKind.TASK.persistenceId(id.value()));
     return entityEvents
         .between(entityEvents.lastSequenceNr(), entityEvents.lastSequenceNr())
-        .filter(event -> !event.isEmptied())
+        .filter(event -> !event.isEmptied()) // retention has not erased its content
         .findFirst()
         .map(event -> viewBefore.apply(event.index()));
   }
@@ -163,8 +161,7 @@ public final class ContainerExitCause {
 
   /**
    * Returns lines for {@code skep why}, the latest first; none if the program exited on its own.
-   *
-   * @param prunedUntil the time up to which retention may have removed request events
+   * Retention may have removed the request events up to {@code prunedUntil}.
    */
   static List<Line> explain(
       DisplayNames names,

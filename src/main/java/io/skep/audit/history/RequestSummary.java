@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes, for users, the API requests that nodes record in the audit log. */
+/** Summarizes the API requests in the audit log for users. Status 0 means no response. */
 final class RequestSummary {
   /** If a request is logged with more than this delay, its summary shows when it was made. */
   private static final Duration LATE_THRESHOLD = Duration.ofSeconds(5);
@@ -86,6 +86,7 @@ final class RequestSummary {
             .isPresent();
   }
 
+  /** Returns the task's name with a short ID in place of the full one, as in "web.1 (ID)". */
   private static String task(RequestServed event) {
     return event.name().replace("." + event.task(), "")
         + " ("

@@ -30,7 +30,7 @@ public final class ImageBuilder {
   /** The command that runs Compose 2 or later; empty if it is not installed. */
   private final List<String> compose;
 
-  /** The variables of {@code .env} that the shell does not set. */
+  /** The variables of {@code .env} that the user's environment ({@link #shell}) does not set. */
   private final Map<String, String> envFileVariables;
 
   public ImageBuilder(
@@ -51,7 +51,7 @@ public final class ImageBuilder {
     return builds.images();
   }
 
-  /** Returns the images whose names were generated, and which are therefore in no registry. */
+  /** Returns the images that the files do not name; their generated names are in no registry. */
   public Set<String> generatedImageNames() {
     return builds.generatedNames();
   }
@@ -61,10 +61,10 @@ public final class ImageBuilder {
   }
 
   /**
-   * Builds the images under temporary {@linkplain BuildTag build tags}, with the tools' output on
-   * standard error. Builds one at a time, because an image may be the base of another.
+   * Builds the images under tags unique to {@code buildId} ("build tags"), with the tools' output
+   * on standard error. Builds one at a time, because an image may be the base of another.
    *
-   * @param pointAtEngine sets the variables that point a process at the engine
+   * @param pointAtEngine sets the variables that point a process at the Docker Engine
    * @throws CommandFailed if a build fails
    */
   public void build(String buildId, Consumer<ProcessBuilder> pointAtEngine, Consumer<String> warn) {
@@ -94,10 +94,10 @@ public final class ImageBuilder {
     }
   }
 
-  /** Returns the Compose model to build, in which each image has only its build tag. */
+  /** Returns the Compose model to build, in which images, also as base images, have build tags. */
   private ObjectNode withBuildTags(String buildId, Path directory, Consumer<String> warn)
       throws IOException {
-    ObjectNode model = builds.ordered();
+    ObjectNode model = builds.ordered(); // one service per image, in dependency order
     Map<String, String> earlierTags = new HashMap<>();
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
@@ -154,7 +154,7 @@ public final class ImageBuilder {
     // An attestation includes the build time, so unchanged sources would get a new image ID.
     tool.environment().putIfAbsent("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     Map<String, String> exported = new HashMap<>(envFileVariables);
-    exported.keySet().retainAll(builds.variables());
+    exported.keySet().retainAll(builds.variables()); // those for build arguments and secrets
     exported.keySet().removeIf(name -> !name.matches("(?!DOCKER_|BUILDX_)[A-Za-z_]\\w*"));
     String script =
         Stream.concat(

@@ -32,7 +32,6 @@ public record SwarmContext(String name, String swarmId, List<Host> hosts) {
     hosts = List.copyOf(hosts);
   }
 
-  /** Whether Docker accepts the name for a new context. */
   public static boolean isValidName(String name) {
     return name.matches("[a-zA-Z0-9][a-zA-Z0-9_.+-]{1,127}") && !name.equals("default");
   }

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** The options of a command that reads Compose files. */
+/**
+ * The options of a command that reads Compose files. The files' "format" says whose semantics
+ * apply: those of Docker Compose or those of {@code docker stack deploy}.
+ */
 public final class ComposeOptions {
   @Option(
       names = {"-c", "--compose-file"},
@@ -57,19 +60,16 @@ public final class ComposeOptions {
 
   private Consumer<String> onContext = _ -> {};
 
-  /**
-   * Sets a listener for the Docker context that the files name (or ""); runs before any request.
-   */
+  /** Sets a listener for the files' Docker context (or ""); it runs before any API request. */
   public ComposeOptions onContext(Consumer<String> listener) {
     onContext = listener;
     return this;
   }
 
   /**
-   * Reads the files; throws {@link CommandFailed} if they are unreadable or no tool can parse them.
-   *
-   * @param formatInSwarm returns the format of the deployed stack, if any; called only if needed
-   * @param warn receives single lines without control characters
+   * Reads the files; throws {@link CommandFailed} if they are unreadable or no Docker tool can
+   * parse them. {@code formatInSwarm} returns the format of the deployed stack, if any, and is
+   * called only if needed. {@code warn} receives single lines without control characters.
    */
   public ComposeFiles read(
       String stack, Supplier<Optional<FileFormat>> formatInSwarm, Consumer<String> warn) {
@@ -86,7 +86,7 @@ public final class ComposeOptions {
           "--read-as: " + PlainText.quoted(readAs) + " (expected: compose or stack)");
     }
     Set<String> warnings = new LinkedHashSet<>();
-    try (ComposeSources sources = new ComposeSources()) {
+    try (ComposeSources sources = new ComposeSources()) { // may pass temporary copies to the tools
       try {
         sources.load(ChosenFiles.of(process, files, envFiles, warnings::add), process);
         String context = sources.scan().declaredContext();

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 
 /**
  * The options for the source of Skep's Debian package, and the code that gets it to hosts. By
- * default, a CLI that runs from a source checkout builds the package there.
+ * default, a CLI that runs from a source checkout builds the package there. {@link HostFacts} are
+ * gathered over SSH. Package scripts call the shell functions in {@code packages.sh}.
  */
 public final class PackageOptions {
   private static final String REMOTE_PATH = "/var/lib/skep-setup/skep.deb";
@@ -60,7 +61,6 @@ public final class PackageOptions {
           && (sha256.isEmpty() || host.get("package-sum").equals(sha256));
     }
 
-    /** Returns the call to {@code packages.sh} that installs the package. */
     String installCommand() {
       return "install_skep " + argument + " " + RemoteHost.quoted(sha256);
     }

@@ -125,7 +125,7 @@ public final class RunCommand implements Callable<Integer> {
     validateArguments();
     noInput |= detach;
     tty |= !noTty && !noInput && !options.json && Terminal.isAttached();
-    // A client without a timeout, because sending input blocks until the command reads it.
+    // controlApi has no timeout, because sending input blocks until the command reads it.
     try (ApiClient api = options.connect();
         ApiClient controlApi = options.streamingClient()) {
       inBackground(() -> follow(api, controlApi));
@@ -134,7 +134,7 @@ public final class RunCommand implements Callable<Integer> {
       if (!(e.getCause() instanceof CommandFailed failed)) {
         throw e;
       }
-      printNotice(NameHints.messageWithHint(failed, options));
+      printNotice(NameHints.messageWithHint(failed, options)); // suggests similar names
       return EXIT_NOT_RUN;
     } finally {
       terminal.restore();
@@ -267,7 +267,7 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /** Sets the exit code. A command that was aborted fails even if it exited with 0. */
+  /** Sets the exit code. A run that Skep reports as failed fails even if the command exited 0. */
   private void onEnded(JsonNode event) {
     int code = event.path("exitCode").asInt(EXIT_NOT_RUN);
     boolean failed = event.hasNonNull("error");

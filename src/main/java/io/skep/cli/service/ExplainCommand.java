@@ -68,7 +68,7 @@ public final class ExplainCommand implements Callable<Integer> {
         response.path("source").asText().equals("journal")
             ? "The nodes when it was placed, "
                 + TimeText.dateTime(response.at("/decision/time").asText())
-            : "The nodes now:");
+            : "The nodes now:"); // the log has no placement decision to show
     printNodes(out, response);
     for (JsonNode network : response.path("networks")) {
       out.printf(

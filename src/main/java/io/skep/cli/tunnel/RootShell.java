@@ -84,8 +84,7 @@ public final class RootShell implements AutoCloseable {
 
   /**
    * Logs in with the user's ssh settings, if necessary. Throws with the error of ssh or sudo.
-   *
-   * @param askPassword prompts for the sudo password if one is needed; empty if it cannot prompt
+   * {@code askPassword} prompts for a sudo password, and returns empty if it cannot prompt.
    */
   public synchronized void open(Supplier<Optional<String>> askPassword) throws IOException {
     SshProcess current = login;
@@ -113,7 +112,7 @@ public final class RootShell implements AutoCloseable {
     }
   }
 
-  /** With -k, sudo prompts always or never, so the password never reaches a script's input. */
+  /** -k makes sudo ignore cached logins, so it always consumes the password before the script. */
   private void becomeRoot(Supplier<Optional<String>> askPassword) throws IOException {
     sudoPrefix = "sudo -k -n ";
     Result probe = run("true", InputStream.nullInputStream());

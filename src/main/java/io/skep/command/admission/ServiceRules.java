@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that the names and ports of services are unique, and that everything that a spec refers to
  * exists. An {@link AdmissionRule} is the locks that a command takes, and a check that then runs on
- * the latest view (snapshot of the swarm state).
+ * the latest view (snapshot of the swarm state). Other rules cover canary updates, the domains in
+ * Traefik labels, and features that managers of an older release lack.
  *
  * <p>This applies to every spec that takes effect, including an earlier one on a rollback: its
  * secret may have been removed, and another service may have its port.
@@ -92,7 +93,7 @@ public final class ServiceRules {
     Endpoints.networks(spec)
         .forEach(
             each -> {
-              // The shared objects are the networks, secrets, configs and so on.
+              // shared() has the networks, secrets, configs and so on.
               NetworkId existing = Endpoints.findNetworkId(each.target(), view.shared());
               String network = existing == null ? target(each) : existing.value();
               locks.shared(LockNames.object(EntityKind.NETWORK, network), LockNames.USED);

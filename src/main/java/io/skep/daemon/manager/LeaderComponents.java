@@ -44,8 +44,8 @@ final class LeaderComponents {
   final CompletableFuture<FailedTaskOutput> failedTaskOutput = new CompletableFuture<>();
   final CompletableFuture<Agents> announcer = new CompletableFuture<>(); // tells agents who leads
   final CompletableFuture<EventTree> merkleTree = new CompletableFuture<>();
-  final NodeClocks clocks = new NodeClocks();
-  final TransferProgress progress = new TransferProgress();
+  final NodeClocks clocks = new NodeClocks(); // estimates the nodes' clock offsets
+  final TransferProgress progress = new TransferProgress(); // of image and volume transfers
   final RateLimitedRefusalLog refusals = new RateLimitedRefusalLog(this::recordRefusal);
 
   private final Settings settings;
@@ -63,7 +63,7 @@ final class LeaderComponents {
     this.settings = context.settings();
     this.dataDir = Directories.parent(context.swarmDirectory());
     this.daemonContext = daemonContext;
-    this.agents =
+    this.agents = // queues messages until the swarm has stored this node
         new DeferredAgents(announcer.thenCombine(context.registered(), (ready, _) -> ready));
     this.ids = ids;
     this.system = system;
@@ -89,7 +89,7 @@ final class LeaderComponents {
             settings.discovery(),
             failedTaskOutput,
             agentQuestions(),
-            view -> new PacketSizeWatch(view, agentQuestions()),
+            view -> new PacketSizeWatch(view, agentQuestions()), // probes the MTU between nodes
             progress);
     return new TermActors.Dependencies(
         settings.leaderSettings(),
@@ -100,7 +100,7 @@ final class LeaderComponents {
         term -> Duties.all(term, manager, daemonContext));
   }
 
-  /** Returns a client for requests to agents. They wait until agents can connect. */
+  /** Returns a client for requests to agents; a request waits until agents can connect. */
   AgentQuestions agentQuestions() {
     return (node, question, timeout) ->
         agentRequests.thenCompose(it -> it.ask(node, question, timeout));

@@ -70,13 +70,9 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private volatile @Nullable RunningDuties duties;
 
   /**
-   * Starts to read the log, and to lead whenever this manager is elected.
-   *
-   * @param swarmName for log messages
-   * @param archive provides the initial view
-   * @param eventListener receives all events after the initial view, in order, before the live view
-   *     does
-   * @param factory creates the dependencies of the leader's actors
+   * Starts to read the log, and to lead whenever this manager is elected. The initial view comes
+   * from {@code archive}. {@code eventListener} receives all later events, in order, before the
+   * live view does. {@code swarmName} is for log messages.
    */
   public ManagerSystem(
       ActorSystem<Void> actors,
@@ -127,7 +123,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     return lastIndex() - Math.max(view.current().index(), journal.log().lastArchivedIndex());
   }
 
-  /** The terms that have begun since this manager started. */
+  /** Counts the leader elections since this manager started, to detect frequent ones. */
   public Elections elections() {
     return elections;
   }
@@ -151,7 +147,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   }
 
   private final class LeadershipHandler implements LeadershipListener {
-    private final LaggingLeader lagging = new LaggingLeader();
+    private final LaggingLeader lagging = new LaggingLeader(); // hands over if far behind the log
 
     @Override
     public void ready(long term) {

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open Unix sockets through which containers use the API. Requests on such a socket run as a
- * task, or as the client that created the container. Thread-safe.
+ * The open Unix sockets through which containers use the API. Requests run as the socket's owner: a
+ * task, or the client that created the container. A task without a role has all rights.
+ * Thread-safe.
  */
 final class ServedSockets implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedSockets.class);
@@ -54,7 +55,7 @@ final class ServedSockets implements AutoCloseable {
     }
     var _ = server.thenAccept(socket::serveWith);
     if (owner.role() != null) {
-      // Open to all users, because the role limits them. On the host, the directory is private.
+      // Any user may connect, as the role limits requests. On the host, the directory is private.
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
     } else if (engineSocket != null) {
       copyAccess(engineSocket, path);

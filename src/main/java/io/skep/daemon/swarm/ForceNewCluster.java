@@ -55,10 +55,10 @@ final class ForceNewCluster {
   }
 
   /**
-   * Throws if this manager lacks the swarm's events. One that is not a Raft member yet must have
-   * read them up to its promotion. A member that stores events in the Raft log may have read none,
-   * because after a crash it applies the log only once there is a leader; other reasons are
-   * refused.
+   * Throws if this manager lacks the swarm's events. A new manager that is not a Raft member yet
+   * must have read them up to its own promotion. With the built-in Raft journal, an unread log is
+   * accepted unless an error caused it, because after a crash a member applies its log only once
+   * there is a leader.
    */
   private static void requireEvents(SwarmNode manager) {
     ManagerSystem system = manager.requireManager().system();
@@ -102,7 +102,7 @@ final class ForceNewCluster {
     }
   }
 
-  /** Records a branch: events after this index may differ from those in other copies of the log. */
+  /** Records that the history forks: events after this index may differ on the lost managers. */
   private static void startBranch(ManagerSystem system, long after, Meta meta) {
     // false: the old swarm does not keep running separately.
     Branch branch = new Branch(new IdSource(new SecureRandom()).next(), after, false);
@@ -114,7 +114,7 @@ final class ForceNewCluster {
         NodeStart.BOOTSTRAP_TIMEOUT);
   }
 
-  /** Marks cluster volumes as possibly in use elsewhere; the lost managers may have moved them. */
+  /** Detaches cluster volumes from nodes to which the lost managers may have attached them. */
   private static void markVolumesUncertain(ManagerSystem system, Meta meta) {
     SwarmView view = system.view().current();
     view.shared()

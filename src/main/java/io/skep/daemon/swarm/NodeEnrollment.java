@@ -34,7 +34,7 @@ final class NodeEnrollment {
   private final SwarmJoin request;
   private final AdvertiseAddress.HostPort listen;
   private final AdvertiseAddress.HostPort advertise;
-  private final Map<AddressUse, AddressSource> addressSources;
+  private final Map<AddressUse, AddressSource> addressSources; // how each address was chosen
 
   private NodeEnrollment(
       SwarmJoin request,

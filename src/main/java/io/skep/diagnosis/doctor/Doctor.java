@@ -118,7 +118,7 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
   private Check checkEngine(EngineSource source) {
     try {
       EngineState engine = source.describe();
-      Optional<String> snapProblem =
+      Optional<String> snapProblem = // Docker installed as a snap is unsupported
           engine.directories().stream()
               .limit(1)
               .flatMap(root -> SnapEngine.refusal(root.toString()).stream())

@@ -69,7 +69,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
               ? Decision.accept(new NodeUpdated(DrainDeadline.withoutStaleDeadline(update.spec())))
               : Decision.refuse(new OutOfSequence());
       case ReportNetworkRepairs report -> Decision.accept(new NetworksRepaired(report.repairs()));
-      case SetNodeConditions set ->
+      case SetNodeConditions set -> // compares them without their start times
           acceptIfChanged(
               set.conditions(),
               state.conditions().stream().map(each -> each.withSince(null)).toList(),
@@ -128,7 +128,7 @@ public record NodeDecider(String id) implements Decider<NodeCommand, NodeEvent, 
         joined.description(),
         joined.status(),
         joined.managerStatus(),
-        1,
+        1, // the first revision
         meta.time(),
         meta.time(),
         Availability.DRAIN.is(joined.spec().availability()) ? meta.time() : null,

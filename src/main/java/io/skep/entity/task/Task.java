@@ -21,11 +21,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a task; see {@link TaskEvent.TaskCreated} for most fields.
+ * The state of a task.
  *
+ * @param revision the revision of the service that it was created for
  * @param notBefore the earliest time at which a waiting task may start
+ * @param replaces the ended task that this one replaces, if any
  * @param addresses its addresses in overlay networks; null if it is in none
- * @param volumes the cluster volumes that it was assigned with
+ * @param volumes the cluster (CSI) volumes that the scheduler chose for it
  * @param runningAt when the managers first learned that it runs, null if never
  * @param endedAt when the managers first learned that it has ended, null if it has not
  */
@@ -50,7 +52,6 @@ public record Task(
     @Nullable Instant runningAt,
     @Nullable Instant endedAt,
     boolean removed) {
-  /** Returns the observed state. */
   public TaskState state() {
     return stateOf(status);
   }
@@ -87,7 +88,7 @@ public record Task(
     return isWanted() && status.runsHealthily();
   }
 
-  /** Whether the scheduler found no node for it, even if its slot's previous task stops. */
+  /** Whether the scheduler found no node for it, and stopping its predecessor would not help. */
   public boolean failedToSchedule() {
     return isWanted()
         && state() == TaskState.PENDING
@@ -118,9 +119,9 @@ public record Task(
   }
 
   /**
-   * Whether its replacement counts as a restart attempt, and waits for the restart delay. A task on
-   * a lost node counts only in the event logs of releases up to 0.3.0, which did not set its status
-   * message to {@link TaskStatus#INTERRUPTED}.
+   * Whether replacing it counts as a restart attempt, and waits for the restart delay. A task on a
+   * lost node counts only in the event logs of Skep releases up to 0.3.0, which did not set its
+   * status message to {@link TaskStatus#INTERRUPTED}.
    */
   public boolean countsAsAttempt() {
     return switch (outcome()) {
@@ -140,7 +141,7 @@ public record Task(
     return addresses == null || removed || state().isTerminal() ? List.of() : addresses;
   }
 
-  /** Whether its container is yet to be created; with cluster volumes, that is done on start. */
+  /** Whether its container is yet to be created. With cluster volumes, it is created at start. */
   public boolean lacksContainer() {
     return TaskState.READY.isAfter(state())
         || (!volumes.isEmpty() && TaskState.RUNNING.isAfter(state()) && !status.hasContainerId());

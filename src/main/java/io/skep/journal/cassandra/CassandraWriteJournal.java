@@ -16,7 +16,8 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The Pekko journal plugin {@code skep.cassandra-journal}. Assigns events their index in the
- * swarm's log and stores them in the tables of pekko-persistence-cassandra.
+ * swarm's log and stores them in the tables of pekko-persistence-cassandra. Recovery waits until
+ * this manager leads; {@code journal.commits()} tells which rows are committed.
  *
  * <p>Tags are not stored. To follow events, subscribe to the log, which contains all of them.
  */
@@ -26,7 +27,6 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   private final ConcurrentHashMap<String, CompletableFuture<Void>> pendingWrites =
       new ConcurrentHashMap<>();
 
-  /** Called by Pekko for each configured journal. */
   public CassandraWriteJournal() {}
 
   @Override
@@ -165,8 +165,8 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Deletes at most up to the last valid event. The table may also have rows of deposed leaders
-   * with higher numbers, and deleting up to those would hide future events.
+   * Deletes events; {@code to} must not exceed the last committed one. The table may also have rows
+   * of deposed leaders with higher numbers, and deleting up to those would hide future events.
    */
   private void delete(String persistenceId, long to) {
     journal.queryEntities(

@@ -31,7 +31,7 @@ record ClusterInspector(CqlSession session, CassandraConfig config, NodeOutages 
     return ClusterRiskRules.of(facts(), config.datacenter());
   }
 
-  /** Why the setting {@code require-sync} rejects this cluster, if it does. Nodes may be down. */
+  /** Why the cluster may acknowledge before syncing, which {@code require-sync} forbids. */
   Optional<String> syncRefusal() {
     var facts = facts();
     if (facts.nodes().stream().allMatch(node -> node.sync() instanceof Sync.Unreachable)) {

@@ -52,7 +52,7 @@ public final class RaftEventTarget implements EventTarget {
   @Override
   public void startAt(LogStart start) {
     try (var change = store.newBatch()) {
-      change.commit(store.state().withArchiveBoundary(start));
+      change.commit(store.state().withArchiveBoundary(start)); // earlier events are in an archive
     }
   }
 
@@ -69,7 +69,7 @@ public final class RaftEventTarget implements EventTarget {
         var entityHead =
             (followsGap ? previousHead.withArchivedEvents() : previousHead)
                 .withHighestSequenceNr(event.sequenceNr());
-        // Hide events with an erased payload from recovery only if all earlier ones are hidden too.
+        // Recovery skips emptied events (content erased by retention) if it skips all earlier ones.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
           change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
           entityHead = entityHead.withDeletedTo(event.sequenceNr());

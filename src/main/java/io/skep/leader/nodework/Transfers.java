@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one node send an image or volumes to another, relayed by a manager, and polls both nodes
- * for progress. Needs storage format 4 or later. Thread-safe.
+ * Makes one node send an image or volumes (the "cargo") to another, and polls both for progress. A
+ * "ticket" gives each node the transfer's ID, its key, and the manager that relays it. Needs
+ * storage format 4 (Skep 0.4.0) or later. Thread-safe.
  */
 public record Transfers(NodeJob job, NodeClient nodes) {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
@@ -40,10 +41,9 @@ public record Transfers(NodeJob job, NodeClient nodes) {
   }
 
   /**
-   * The bytes that the sender has written, and the transfer's error; empty on success.
-   *
-   * @param failedOn the node that failed to read or write the data; null if the connection failed
-   *     or a node was silent or busy, so that a retry may succeed
+   * The bytes sent, and the error (empty on success). {@code failedOn} is the node that could not
+   * read or write the data; null if a retry may succeed, as after a lost connection or a silent or
+   * busy node.
    */
   public record Outcome(long sent, String error, @Nullable NodeId failedOn) {
     public boolean succeeded() {
@@ -71,6 +71,7 @@ public record Transfers(NodeJob job, NodeClient nodes) {
     List<Endpoint> both = List.of(sender, receiver);
     int gracePolls = GRACE_POLLS;
     String cancelReason = "";
+    // Poll until both ends finish, one has a data or disk error, or the grace polls run out.
     while (both.stream().anyMatch(end -> !end.state.ended())
         && both.stream().noneMatch(Endpoint::isAtFault)
         && (both.stream().noneMatch(Endpoint::hasFailed) || gracePolls-- > 0)
@@ -87,7 +88,7 @@ public record Transfers(NodeJob job, NodeClient nodes) {
       both.stream()
           .filter(Endpoint::isSilent)
           .forEach(
-              Endpoint::markFailed); // A silent end is the likely cause of the other end's error.
+              Endpoint::markFailed); // An end without a reply probably caused the other's error.
     }
     boolean ended = both.stream().allMatch(end -> end.state.ended());
     both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(Endpoint::cancel);

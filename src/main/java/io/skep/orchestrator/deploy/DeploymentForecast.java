@@ -119,7 +119,7 @@ public final class DeploymentForecast {
 
   /** Refuses a start or restart if a slot would lose its data, unless its data policy allows it. */
   private void requireData(ServiceStep step) {
-    if ((step.startsService() || started.spec().operation() != null)
+    if ((step.startsService() || started.spec().operation() != null) // stop, start or restart
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.MoveFreely)) {
       moves.getOrDefault(step.name(), List.of()).stream()
           .filter(action -> !action.volumesLeftBehind().isEmpty())
@@ -155,7 +155,7 @@ public final class DeploymentForecast {
             mount ->
                 Optional.ofNullable(mount.volumeOptions())
                     .map(VolumeOptions::driverConfig)
-                    .map(LogDriver::name)
+                    .map(LogDriver::name) // the type also describes volume drivers
                     .filter(driver -> !driver.matches("|local"))
                     .map(
                         driver ->
@@ -188,7 +188,7 @@ public final class DeploymentForecast {
     }
     LimitRules.checkSwarmTotals(budget.limits(), view, specs)
         .ifPresent(why -> refusals.add(why.message()));
-    // Allow pending tasks, so as to find them all. Skip container steps, which need real nodes.
+    // Allow pending tasks, to find them all. Skip steps for containers, which need real nodes.
     DeploymentStarted lenient =
         new DeploymentStarted(
             started.spec().withPendingAllowed(),
@@ -207,7 +207,7 @@ public final class DeploymentForecast {
       if (!plan.commands().isEmpty()) {
         plan.commands().forEach(order -> execute((PlannedCommand.OfDeployment) order));
       } else if (wake == null) {
-        return !planner.allKeys(view).contains(SIMULATION_ID);
+        return !planner.allKeys(view).contains(SIMULATION_ID); // whether the deployment has ended
       } else {
         now = wake;
       }
@@ -222,7 +222,7 @@ public final class DeploymentForecast {
           recordProgress(command, meta);
       case DeploymentAction order ->
           send(order, planned.meta(meta))
-              .flatMap(why -> order.onRejection(why, false))
+              .flatMap(why -> order.onRejection(why, false)) // false: not a rollback
               .ifPresent(command -> recordProgress(command, meta));
     }
     if (planned.command() instanceof DeploymentAction.ToService to
@@ -314,7 +314,7 @@ public final class DeploymentForecast {
                     !rollout.isFinished(step.name())
                         && rollout.isChangedOrAwaited(step)
                         && rollout.service(step).isPresent()
-                        && rollout.command(step).isEmpty())
+                        && rollout.command(step).isEmpty()) // its command has been applied
             .toList();
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;

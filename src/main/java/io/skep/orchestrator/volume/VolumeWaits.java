@@ -19,8 +19,10 @@ import java.util.stream.Collectors;
 
 /**
  * Builds the messages that say what a cluster (CSI) volume, or a task that needs it, waits for. A
- * task has a grant once it may use the volume's attachment to its node. An attachment is presumed
- * if it is not known to exist. Fencing cuts off an unreachable node, which may still write.
+ * task has a "grant" once it may use the volume's attachment to its node. A "presumed" attachment
+ * is not known to exist. Fencing cuts off an unreachable node, which may still write. A
+ * "predecessor" is a force-removed volume with the same data. After a restore from backup, volumes
+ * are "suspended": their drivers are not called.
  */
 public final class VolumeWaits {
   private VolumeWaits() {}
@@ -69,13 +71,13 @@ public final class VolumeWaits {
           .filter(Attachment::mayHaveAccess)
           .map(it -> lostNodeMessage(context, it));
     }
-    return volume.mode().attachesToOneNode() && context.users().size() > 1
+    return volume.mode().attachesToOneNode() && context.users().size() > 1 // tasks that need it
         ? Optional.of(
             "it is on one node at a time, so all its tasks stop together, and none starts before that")
         : Optional.empty();
   }
 
-  /** Returns why a task cannot start; empty if it waits for an earlier one of its volumes. */
+  /** Returns why a task waits for this volume; empty if it waits for one it lists earlier. */
   static Optional<String> of(VolumeContext context, VolumeTask volumeTask) {
     for (TaskVolume each : volumeTask.task().volumes()) {
       if (each.id().equals(context.id())) {

@@ -89,7 +89,7 @@ final class ClosedPorts implements AutoCloseable {
     return closed;
   }
 
-  /** Parses ICMP type 3, code 3 with its IP header. Ignores packets with IP options (not 0x45). */
+  /** Parses ICMP type 3, code 3 with its IP header. 0x45 begins an IPv4 header without options. */
   static Optional<InetSocketAddress> parseIcmp(byte[] packet) throws UnknownHostException {
     boolean isPortUnreachable =
         packet.length >= 52
@@ -97,13 +97,13 @@ final class ClosedPorts implements AutoCloseable {
             && packet[20] == 3
             && packet[21] == 3
             && packet[28] == 0x45
-            && packet[37] == IPPROTO_UDP;
+            && packet[37] == IPPROTO_UDP; // the ICMP header is at 20, the quoted packet at 28
     return isPortUnreachable
         ? quotedDestination(Arrays.copyOfRange(packet, 12, 16), packet, 44)
         : Optional.empty();
   }
 
-  /** Parses ICMPv6 type 1, code 4, which arrives without its IP header. */
+  /** Parses ICMPv6 type 1, code 4. It arrives without IP header, and quotes a packet at byte 8. */
   static Optional<InetSocketAddress> parseIcmpv6(byte[] sender, byte[] message)
       throws UnknownHostException {
     boolean isPortUnreachable =

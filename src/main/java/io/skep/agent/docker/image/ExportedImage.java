@@ -63,6 +63,7 @@ final class ExportedImage implements ImageSource {
       throw new IOException("the engine's archive lacks layers of the image");
     }
     for (int i = 0; i < files.size(); i++) {
+      // A layer's entry may be a link to another. A compressed layer's file is named by its digest.
       String link = get(entries, files.get(i)).linkTarget();
       String file = link.isEmpty() ? files.get(i) : link.replaceFirst("^\\.\\./", "");
       String compression = compression(get(heads, file));

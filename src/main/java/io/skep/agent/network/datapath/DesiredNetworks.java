@@ -27,11 +27,11 @@ import java.util.function.Predicate;
  * The network settings that this node's kernel should have.
  *
  * @param tunnel the WireGuard tunnel for encrypted networks
- * @param tables the nftables tables, on the host and in containers
+ * @param tables the nftables tables, by the PID of their network namespace (0 for the host)
  * @param interfaces the settings to apply once in each container, by PID
  * @param mesh whether the node takes part in the routing mesh
- * @param dnsAddresses the host's addresses at which containers send DNS queries
- * @param gateways the networks whose gateway is in a namespace of its own, not on the host
+ * @param dnsAddresses the host's addresses to which containers send DNS queries
+ * @param gateways the networks whose gateway address is in a separate network namespace
  * @param bridgedPids the PIDs of the containers in a bridge of the routing mesh
  * @param addresses the addresses of the node's running and starting containers, by network ID
  */
@@ -59,7 +59,7 @@ public record DesiredNetworks(
           Map.of());
 
   /**
-   * Computes the settings.
+   * Computes the settings of node {@code self} for the overlay networks in its {@code layout}.
    *
    * @param sourceAddress the source address of packets to other nodes; empty for any
    * @param dnsRules the rules that redirect each container's DNS queries, by PID
@@ -93,7 +93,7 @@ public record DesiredNetworks(
     Map<TableRef, Ruleset> tables = new LinkedHashMap<>();
     boolean published = !RoutingMesh.publishedPorts(state).isEmpty();
     boolean meshEncrypted = Tunnel.carriesMesh(state.networks().values());
-    // Also needed without published ports: its table drops VXLAN packets from non-members.
+    // The mesh is needed even without published ports: its rules drop outsiders' VXLAN packets.
     boolean mesh = published || !networks.isEmpty();
     if (mesh) {
       Map<String, NetworkedContainer> byTask = new HashMap<>();
@@ -130,7 +130,7 @@ public record DesiredNetworks(
       interfaces.put(
           container.pid(), ContainerInterfaces.of(container, state, sizes, layout.host()));
     }
-    OptionalInt tunnelMtu =
+    OptionalInt tunnelMtu = // empty if this node uses no encrypted network
         state.networks().values().stream()
             .filter(network -> network.ingress() ? published : networks.contains(network))
             .filter(OverlayNetwork::isEncrypted)
@@ -161,7 +161,7 @@ public record DesiredNetworks(
     return devices.stream().filter(each -> each.name().equals(MeshAddresses.DEVICE)).findFirst();
   }
 
-  /** Whether the settings differ at most in their containers, nftables tables and VXLAN entries. */
+  /** Whether the settings differ at most in containers, nftables tables and VXLAN table entries. */
   boolean hasSameStructure(DesiredNetworks other) {
     boolean same =
         mesh == other.mesh

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a firewall's own commands that let blocked probes (test connections) pass. */
+/** Writes the commands that make a host's firewall let blocked probes (test connections) pass. */
 final class FirewallCommands {
   private final HostDevices host;
 
@@ -30,7 +30,7 @@ final class FirewallCommands {
     };
   }
 
-  /** Returns equivalent commands that need only nft or iptables, for a copy of the firewall. */
+  /** Returns plain nft or iptables commands, which also work on a test copy of the firewall. */
   static List<String> allowCommandsForCopy(Firewall firewall, Collection<FirewallProbe> probes) {
     if (!firewall.isNftTable()) {
       return rules(firewall, probes)
@@ -91,13 +91,13 @@ final class FirewallCommands {
                           probe.from().isIpv6() ? "ipv6" : "ipv4",
                           probe.from().address(),
                           probe.to().port()));
-      // No zone blocks routing mesh or outgoing tunnel traffic, only a policy or setting of the
-      // operator's, so no command is known.
+      // No zone blocks routing mesh or outgoing tunnel traffic. Only the operator's own policy or
+      // setting can, and no command is known for that.
       case MESH_FROM_CLIENT, MESH_FROM_NODE, INTO_TUNNEL -> Stream.empty();
     };
   }
 
-  /** Keeps "ov" and the first digit, as {@code ov+} would also match {@code ovs} devices. */
+  /** Overlay bridges are "ov" plus digits. Keeps one, as "ov+" would match ovs devices too. */
   private static String overlayWildcard(Device bridge) {
     return bridge.name().replaceFirst("^(ov[0-9]).*", "$1+");
   }
@@ -146,7 +146,7 @@ final class FirewallCommands {
     }
     Ipv4Block subnet =
         host.named(bridge)
-            .flatMap(device -> device.firstCidr(false))
+            .flatMap(device -> device.firstCidr(false)) // false: IPv4
             .flatMap(Ipv4Block::parse)
             .orElseThrow();
     return List.of(

@@ -15,7 +15,7 @@ public final class MessageInput {
   /** The same limit as in Go's HTTP server. */
   public static final int MAX_HEAD_BYTES = 1 << 20;
 
-  /** Short headers need much more memory than their bytes, so their number has a limit too. */
+  /** Each header has a memory overhead beyond its bytes, so their number has a limit too. */
   static final int MAX_HEADERS = 1_000;
 
   private static final int INITIAL_BUFFER_BYTES = 2 * 1024;

@@ -34,7 +34,6 @@ public final class NetworkSpecs {
 
   private NetworkSpecs() {}
 
-  /** Whether a network driver is built into the Docker engine rather than a plugin. */
   public static boolean isBuiltIn(String driver) {
     return BUILT_IN_DRIVERS.contains(driver);
   }

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Labels a service so that it reuses the anonymous volumes of earlier containers: those of a
- * Compose project that it takes over, or its own from before it was set to keep such volumes.
+ * Labels a service so that it reuses ("adopts") the anonymous volumes of earlier containers: those
+ * of a Compose project that it takes over, or its own from before it was set to keep such volumes.
+ * A step is a deployment's change to one service; its {@code specs()} are those before and after.
  */
 record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   /** Whether the step makes an existing service start keeping its anonymous volumes. */
@@ -63,7 +64,7 @@ record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings fin
     Set<String> seen = new HashSet<>();
     for (NodeContainer each : newestFirst(step)) {
       long slot = each.container().slot();
-      if (seen.add(spec.isGlobal() ? each.node().value() : "" + slot)) {
+      if (seen.add(spec.isGlobal() ? each.node().value() : "" + slot)) { // one container per slot
         for (Mounted mount : each.container().mounts()) {
           if (mount.anonymous()) {
             adopted.add(new Adopted(slot, mount.target(), mount.source()));

@@ -33,7 +33,6 @@ final class DeclaredSpec {
 
   private DeclaredSpec() {}
 
-  /** Returns the image as the file names it. */
   static String imageInFile(ServiceSpec spec) {
     return spec.label(StackSpec.IMAGE_LABEL).orElse(spec.image());
   }
@@ -76,7 +75,7 @@ final class DeclaredSpec {
         || PinnedImage.of(current.image()).filter(image -> image.isNamed(name)).isPresent();
   }
 
-  /** Carries over the labels by which an earlier deployment tied the service to its volumes. */
+  /** Carries over the labels that name the service's anonymous volumes and its data's hosts. */
   private static ServiceSpec withDataLabelsOf(ServiceSpec current, ServiceSpec declared) {
     ServiceSpec spec = AnonymousVolumes.carryOverLabel(declared, current);
     String hosts = current.label(DataHosts.LABEL).orElse(null);

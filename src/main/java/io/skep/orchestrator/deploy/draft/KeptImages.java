@@ -37,8 +37,8 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
   }
 
   /**
-   * Adds the image's digest and platforms to a declared spec, and applies the pull policy. Until
-   * all nodes are upgraded, the swarm may not support passing that policy to them.
+   * Adds the image's digest and platforms to a spec from the files, and sets the pull policy label.
+   * {@code supportsPolicy} is false until all nodes are upgraded to a release that knows the label.
    */
   ServiceSpec complete(
       ServiceSpec declared,
@@ -56,7 +56,7 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     if (policy == PullPolicy.ALWAYS) {
       return withPullPolicy(spec, null);
     }
-    if (PinnedImage.of(spec.image()).isPresent()) {
+    if (PinnedImage.of(spec.image()).isPresent()) { // named by its ID, and in no registry
       return withPullPolicy(spec, supportsPolicy ? policy.labelValue() : null);
     }
     String imageName = ImageName.familiar(DeclaredSpec.imageInFile(declared));
@@ -84,6 +84,7 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     return policy == PullPolicy.NEVER || (policy != PullPolicy.ALWAYS && !wantsLatest);
   }
 
+  /** An explicit policy wins, then the label that has Skep follow the tag, then a takeover. */
   PullPolicy policy(ServiceSpec declared, @Nullable ServiceSpec current) {
     Optional<PullPolicy> declaredPolicy = policyOf(declared).filter(_ -> isCompose);
     if (declaredPolicy.isPresent() || declared.label(ImageTracking.LABEL).isPresent()) {

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * The facts about one service's image on which {@link ImageChoice} decides, and the queries that
  * gather them. A "pin" names an image by its ID, so that nodes copy it without a registry. A
  * "build" is an image that is on a node. A "verdict" is a registry's answer to whether an image can
- * be pulled. The "hints" are what the deploying client reports about the images.
+ * be pulled. The "hints" come from the deploying client: "built" images are not looked up in a
+ * registry, and "buildable" ones have a build section. Constraints make nodes "eligible".
  */
 final class ServiceImage {
   private static final int MAX_LOOKUP_NODES = 4;
@@ -90,12 +91,13 @@ final class ServiceImage {
     return builds;
   }
 
-  /** Returns the name under which a manager has the image: its build tag, if it was just built. */
+  /** Returns the image's name on a manager: a temporary build tag, if it was just built. */
   private String localName() {
     String build = stack.hints().buildId();
     return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
   }
 
+  /** Returns the build to pin, if any. IMAGE_PINS is the default of pinning without --build. */
   Optional<Build> localBuild() {
     return builds()
         .choose(isBuilt() ? stack.hints().builderNode() : "")
@@ -197,6 +199,7 @@ final class ServiceImage {
         || PinnedImage.of(name).isPresent()) {
       return false;
     }
+    // An image that was not built needs a decision only if no digest settles which one to run.
     boolean keepsCurrent =
         isNameUnchanged()
             && (stack.options().keepDigests() || (hasDigest() && clientVerdict().isEmpty()));
@@ -272,10 +275,10 @@ final class ServiceImage {
   }
 
   /**
-   * Whether an unpinned service stays unpinned. Pinning what its tasks already run would only
-   * restart them, and an image that a manager pulled, or had before the tasks, is not a new
-   * release. Nodes of another platform keep their own images, as does a node whose Compose
-   * containers the service takes over.
+   * Whether a service without a pin gets none for this build. That is so if its tasks already run
+   * the build, as a pin would only restart them, or if the build is no new release, because a
+   * manager pulled it or had it before the tasks. Nodes of another platform keep their own images,
+   * as does a node whose Compose containers the service takes over.
    */
   boolean staysUnpinned(Build build) {
     if (currentPin().isPresent()) {
@@ -290,7 +293,7 @@ final class ServiceImage {
               || (build.image().pulled() && builds().differsOnSomeNode(build)));
     }
     List<Task> last = tasks.isEmpty() ? endedTasks() : tasks;
-    boolean isRebuild =
+    boolean isRebuild = // built or tagged after a task was created
         !build.image().pulled()
             && last.stream()
                 .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().namedAtMillis());
@@ -322,6 +325,7 @@ final class ServiceImage {
     String sent = ImageStep.STEP_NAME_PREFIX + new PinnedImage(name, build.image().id()).tag();
     return stack.view().shared().deployments().all().values().stream()
         .map(Versioned::value)
+        // false: a step of the rollout, not of a rollback
         .filter(deployment -> deployment.finishedStep(sent, false).isPresent())
         .filter(
             deployment ->

@@ -12,9 +12,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds which nodes have the volumes and host paths of a stack, and which services share them. */
+/**
+ * Finds which nodes have the volumes and host paths of a stack, and which services share them. A
+ * step is a deployment's change to one service, and {@code checks.spec(step)} is the resulting
+ * spec.
+ */
 record StorageLocations(NodeChecks checks, NodeFacts nodes) {
-  /** Groups the services (one step each) that share storage and may all run on one node. */
+  /** Groups the Compose services that share storage and may all run on one node. */
   List<List<ServiceStep>> groups(List<ServiceStep> steps) {
     List<List<ServiceStep>> groups = new ArrayList<>();
     for (ServiceStep step : steps) {
@@ -86,7 +90,7 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
     return all;
   }
 
-  /** Whether Compose created one of the volumes, which even a stack file must not abandon. */
+  /** Whether Compose created one of the volumes; then even a stack file must keep using it. */
   boolean hasComposeVolume(List<Storage> found) {
     return found.stream()
         .flatMap(each -> nodesWith(each).stream().flatMap(id -> volume(id, each).stream()))
