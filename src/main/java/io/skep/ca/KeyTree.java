@@ -34,7 +34,7 @@ final class KeyTree {
   private static final int DEPTH = 64;
   private static final int KEY_BYTES = 32;
   private static final int NODE_BYTES = 1 + Long.BYTES + KEY_BYTES;
-  private static final byte LEAF_KEY_LABEL = 2;
+  private static final byte LEAF_KEY_LABEL = 2; // 0 and 1 derive a node's children
 
   /** The position of a tree node: its depth, and the path from the root in the highest bits. */
   private record Position(int depth, long path) {

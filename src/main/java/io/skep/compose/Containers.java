@@ -21,12 +21,12 @@ final class Containers {
   static ContainerSpec read(
       Project project, Value service, List<Mount> mounts, ContainerOptionLabels options) {
     Map<String, String> labels = project.labels(service);
-    Templates templates = new Templates(project, service);
+    Templates templates = new Templates(project, service); // escapes {{, which Swarm would expand
     if (project.isCompose()) {
       options.read(project, service);
       new SharedNamespaces(project).addTo(options, service);
     }
-    if (project.followsComposeRules(service)) {
+    if (project.followsComposeRules(service)) { // it has no Swarm-only deploy settings
       labels.put(ComposeService.LABEL, service.key());
     } else {
       warnOfSelfCheck(service);
@@ -51,7 +51,7 @@ final class Containers {
     }
     Value oomScore = service.get("oom_score_adj");
     Privileges privileges = Security.privileges(project, service, options);
-    options.addTo(labels);
+    options.addTo(labels); // the keys for which a spec has no field
     Value hostname = service.get("hostname");
     return new ContainerSpec(
         ImageName.familiar(imageReference(service.get("image").text())),
@@ -83,6 +83,7 @@ final class Containers {
         Omitted.nullIfEmpty(capDrop),
         Omitted.nullIfEmpty(
             service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
+        // a stack file ignores this key
         project.honoursElseWarns(oomScore) ? oomScore.number(-1000, 1000) : 0);
   }
 

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Converts the {@code networks} and {@code network_mode} of the services in a Compose file. A
- * {@link Value} is a node of the file's JSON: its {@code refuse} reports an error with what was
- * expected, and its {@code ignore} a warning with the reason.
+ * {@link Value} is a node of the file's JSON: {@code refuse} reports an error with what was
+ * expected, {@code ignore} a warning with the reason, and {@code report} a known difference from
+ * Compose. The "options" collect container settings for which Swarm's spec has no field.
  */
 final class Networks {
   private static final Set<String> BUILT_IN = Set.of("default", "bridge", "host", "none");
@@ -42,7 +43,7 @@ final class Networks {
       mode.refuse("--read-as compose; otherwise the service would join the stack's networks");
     } else if (!mode.isBlank() && !mode.text().equals("host")) {
       mode.ignore("the service joins the networks of the stack; --read-as compose honours it");
-    } else if (project.honoursElseWarns(mode)) {
+    } else if (project.honoursElseWarns(mode)) { // "host", unless this is a stack file
       requireNoNetworks(service, mode);
       return List.of(new NetworkAttachment("host", null, null));
     }
@@ -69,7 +70,7 @@ final class Networks {
   /** Whether the service is already deployed from a stack file, which ignores network_mode. */
   private boolean isDeployedAsStack(Value service) {
     return project.format() == FileFormat.STACK
-        && !project.deployed().hasComposeLabel()
+        && !project.deployed().hasComposeLabel() // no service came from a Compose-format file
         && project.deployed().services().containsKey(project.serviceName(service.key()));
   }
 
@@ -83,7 +84,7 @@ final class Networks {
     if (name.equals("none")) {
       options.put(ContainerOption.NETWORK, mode, name);
     } else if (name.contains(":")) {
-      // The Sharing class sets the option. Docker refuses these keys with a shared network.
+      // SharedNamespaces sets the option. Docker refuses these keys with a shared network.
       Stream.of("ports", "expose", "hostname", "dns", "extra_hosts")
           .map(service::get)
           .filter(key -> !key.isBlank())
@@ -198,6 +199,7 @@ final class Networks {
       ports.ignoreHarmless("Compose publishes no ports with this network_mode");
       return false;
     }
+    // it has no Swarm-only deploy settings
     if (mode.isEmpty() && project.followsComposeRules(service) && isInternalOnly(service)) {
       ports.ignore("Compose publishes no ports of a service that has only internal networks");
       return false;

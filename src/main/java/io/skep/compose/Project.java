@@ -42,8 +42,8 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /**
-   * Whether a service follows Compose for restarts, health checks and templates. A service with
-   * rolling updates, another mode, or deploy labels for automation follows Swarm instead.
+   * Whether a service follows Compose for restarts, health checks and templates. It follows Swarm
+   * if it has rolling updates, another mode, or deploy labels other than Skep's labels for volumes.
    */
   boolean followsComposeRules(Value service) {
     Value deploy = service.get("deploy");
@@ -104,14 +104,13 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     return model.get(section).get(key);
   }
 
-  /** Returns an object's labels, plus the stack's namespace label. */
   Map<String, String> labels(Value owner) {
     Map<String, String> labels = owner.get("labels").mapping();
     labels.put(StackSpec.NAMESPACE, stack);
     return labels;
   }
 
-  /** Whether to honour a key that {@code docker stack deploy} ignores; warns if not. */
+  /** Whether the key is set and applies. A stack file ignores it with a warning, as Docker does. */
   boolean honoursElseWarns(Value value) {
     if (format == FileFormat.STACK && !value.isBlank()) {
       value.ignore("docker stack deploy does the same; --read-as compose honours it");

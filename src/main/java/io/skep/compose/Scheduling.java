@@ -17,7 +17,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the resource limits, reservations and placement of a service in a Compose file. */
+/**
+ * Converts the resource limits, reservations and placement of a service in a Compose file. A {@link
+ * Value} is a node of the file: {@code refuse} reports an error, {@code ignore} a warning, and
+ * {@code or} falls back on a synonymous key. The "options" hold keys that Swarm's spec lacks.
+ */
 final class Scheduling {
   private static final long MAX_CPUS = 1_000_000;
   private static final long DEFAULT_PERIOD_MICROS = 100_000;
@@ -48,13 +52,12 @@ final class Scheduling {
   }
 
   /**
-   * Whether the scheduler reserves the service's CPUs and memory on a node. Compose reserves
-   * nothing, so its files may ask for more than a host has. A deployed service that already has
-   * reservations keeps them.
+   * Whether the scheduler reserves the service's CPUs and memory. Compose reserves nothing, so its
+   * files may ask for more than a host has. A deployed service keeps existing reservations.
    */
   private static boolean isScheduledByReservations(Project project, Value service) {
-    return !project.usesV05Rules()
-        // the swarm still has the older default, under which reservations count
+    return !project.usesV05Rules() // a stack file, or converted as before Skep 0.5.0
+        // the swarm keeps an older release's default, under which they are reserved
         || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
         || project.isWrittenForSwarm(service)
         || project

@@ -43,8 +43,6 @@ final class DrainingTasks {
   }
 
   private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
-
-  /** How long to wait for nodes that do not confirm. */
   private final Duration timeout;
 
   /** {@code silenceTimeout} is how long an unresponsive node may stay in load balancers. */
@@ -60,7 +58,7 @@ final class DrainingTasks {
         && now != null
         && old.isRunning()
         && !old.heldAddresses().isEmpty()
-        && !now.isWanted()
+        && !now.isWanted() // its desired state is no longer running
         && after.services().containsKey(now.serviceId());
   }
 

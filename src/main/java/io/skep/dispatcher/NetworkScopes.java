@@ -36,7 +36,6 @@ import org.pcollections.PSet;
  * until the network is removed.
  */
 final class NetworkScopes {
-  /** The node count up to which each node learns of all other nodes. */
   static final int SMALL_SWARM_SIZE = 256;
 
   private final int smallSwarmSize;
@@ -67,7 +66,6 @@ final class NetworkScopes {
     this.smallSwarmSize = smallSwarmSize;
   }
 
-  /** Builds the scopes from the complete state, as returned by {@link NetworkFeed#fullState}. */
   static NetworkScopes of(NetworkUpdate all, int smallSwarmSize) {
     return new NetworkScopes(smallSwarmSize).with(all);
   }
@@ -136,6 +134,7 @@ final class NetworkScopes {
     return network != null && network.ingress();
   }
 
+  /** Adds a service or task to the lookup maps, or removes it from them. */
   private void setIndexed(String id, boolean present) {
     networksOf(id)
         .forEach(network -> endpointsByNetwork = endpointsByNetwork.with(network, id, present));
@@ -158,7 +157,6 @@ final class NetworkScopes {
     return node + " " + network;
   }
 
-  /** Whether a task or standalone container on the node has an address in the network. */
   boolean isIn(String node, String network) {
     return !tasksByNodeAndNetwork.get(key(node, network)).isEmpty();
   }
@@ -173,7 +171,6 @@ final class NetworkScopes {
     return task == null ? Set.of() : task.addresses().keySet();
   }
 
-  /** The ids of the services and tasks in a network. */
   Set<String> endpointsIn(String network) {
     return endpointsByNetwork.get(network);
   }
@@ -186,7 +183,6 @@ final class NetworkScopes {
     return nodesByNetwork.get(network);
   }
 
-  /** Whether the swarm is so large that nodes learn of only some other nodes. */
   boolean isLarge() {
     return nodes.size() > smallSwarmSize;
   }
@@ -259,7 +255,6 @@ final class NetworkScopes {
     return audience.stream();
   }
 
-  /** Returns the complete state that the node needs. */
   NetworkUpdate fullUpdate(String node) {
     Set<String> ids = new HashSet<>(tasksByNode.get(node));
     networksByNode.get(node).forEach(network -> ids.addAll(endpointsIn(network)));

@@ -60,8 +60,8 @@ import java.util.function.Supplier;
 /**
  * Lists the leader's control loops ("duties"). A duty keeps no state that it cannot rebuild from
  * the view (the swarm's state), so it may stop at any point: when it fails, or when the leader
- * changes. A {@link Term} holds what duties use during one Raft term; its {@code timed} commands
- * have a timeout.
+ * changes. A {@link Term} holds what duties use during one Raft term. A duty's {@code report} shows
+ * in {@code skep health}; a {@code failed} callback restarts the duty.
  */
 public final class Duties {
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(3);
@@ -97,12 +97,9 @@ public final class Duties {
       TransferProgress progress) {}
 
   /**
-   * The parts of the Skep daemon that duties need. They outlive its membership in a swarm.
-   *
-   * @param metrics counts each event, on the one manager that has written it
-   * @param leases the leases of one-off tasks, which the API renews
-   * @param drivers the cluster volume drivers on this host
-   * @param logins tests registry credentials
+   * The parts of the Skep daemon that duties need. They outlive its membership in a swarm. {@code
+   * metrics} counts each event, on the one manager that has written it. The API renews the {@code
+   * leases} of one-off tasks ({@code skep run}). {@code logins} tests registry credentials.
    */
   public record DaemonContext(
       ViewListener metrics,
@@ -135,6 +132,7 @@ public final class Duties {
     daemon.traces().ifPresent(traces -> all.add(Duty.listening("traces", term.view(), traces)));
     all.addAll(orchestration(term, manager.monitoring(), manager.agents(), daemon.secretDrivers()));
     all.add(planner("deployments", term, new DeploymentPlanner(term.limits())));
+    // replaces Compose's containers
     all.add(nodeWork("take-overs", term, manager, () -> List.of(new ComposeTakeOvers(term))));
     all.add(planner("schedules", term, new CronPlanner(term.limits())));
     daemon.automation().ifPresent(sources -> all.add(autoscaler(term, sources)));
@@ -150,6 +148,7 @@ public final class Duties {
     all.add(lastOutput(manager));
     all.add(packetSizes(term, manager));
     all.add(nodeWork("pulls-ahead", term, manager, () -> List.of(new ImagePrefetcher())));
+    // moves local volumes between nodes
     all.add(nodeWork("moves", term, manager, () -> List.of(new DataMoves())));
     all.add(
         nodeWork(

@@ -21,7 +21,7 @@ final class NodeInfo {
   private Node node;
   private boolean available;
   private ConstrainedNode constraintFacts;
-  private GenericPool generic;
+  private GenericPool generic; // the free generic resources, such as GPUs
   private long nanoCpusFree;
   private long memoryFree;
   private int activeTasks; // those that were not told to stop
@@ -46,7 +46,7 @@ final class NodeInfo {
     return resources == null ? new Resources(0, 0, null) : resources;
   }
 
-  /** Whether the resources are the same, so that {@link #update} suffices for an update. */
+  /** Whether the other state of this node has the same resources, so {@link #update} suffices. */
   boolean hasSameResources(Node other) {
     return resources(node).equals(resources(other));
   }
@@ -67,7 +67,7 @@ final class NodeInfo {
   }
 
   private static boolean isAvailable(Node node) {
-    return node.isReady() && node.isActive();
+    return node.isReady() && node.isActive(); // active: neither paused nor drained
   }
 
   boolean isAvailable() {

@@ -14,9 +14,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Decides which tasks share a container. A task with Docker Compose semantics reuses that of the
- * last task that ran in its slot (replica position) if spec and node are the same, because Compose
- * restarts a container with its files intact.
+ * Decides which tasks share a container. A task with Docker Compose semantics reuses the container
+ * of the last task that ran in its slot (replica position) if spec and node are the same, because
+ * Compose restarts a container with its files intact. An {@link Entry} is a task with its ID.
  */
 public record SlotContainers(SwarmView view) {
   /** Whether the task may reuse a container, and pass its own on. */
@@ -24,11 +24,11 @@ public record SlotContainers(SwarmView view) {
     // Excludes tasks with cluster volumes, whose paths differ from task to task.
     return ComposeService.hasComposeBehaviour(task.spec())
         && view.supports(Feature.CONTAINER_REUSE)
-        && !OneOffNames.isOneOff(task.serviceId())
+        && !OneOffNames.isOneOff(task.serviceId()) // not started by skep run
         && task.volumes().isEmpty();
   }
 
-  /** Returns the task whose container this one would reuse, if it is or gets on the same node. */
+  /** Returns the task whose container this task would reuse, provided they get the same node. */
   public Optional<Entry> containerDonor(Task task) {
     if (!appliesTo(task)) {
       return Optional.empty();
@@ -36,6 +36,7 @@ public record SlotContainers(SwarmView view) {
     List<Entry> slotTasks = tasksInSlot(task);
     return lastContainerUser(
             slotTasks.stream().takeWhile(each -> !each.task().equals(task)).toList())
+        // has ended or was told to stop
         .filter(it -> !it.task().isRunnable() && hasSameSpec(it.task(), task))
         .filter(it -> task.nodeId() == null || task.nodeId().equals(it.task().nodeId()));
   }

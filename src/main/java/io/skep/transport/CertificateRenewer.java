@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Renews the node's certificate when 50 to 80 % of its lifetime have passed, and immediately when
  * the {@link CertificatePolicy}, which it polls from the managers, shows a new role or root. The
- * new certificate is used through {@link Credentials}, so open connections stay open.
+ * new certificate is used through {@link Credentials}, so open connections stay open. Managers also
+ * announce the policy's fingerprint, so that most polls can be skipped while it is unchanged.
  */
 public final class CertificateRenewer extends AbstractBehavior<CertificateRenewer.Message> {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewer.class);
@@ -123,6 +124,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
         .onMessage(PollTick.class, tick -> onPollTick())
         .onMessage(
             PolicyAnnounced.class,
+            // true if it is new
             it -> pollSchedule.announce(it.fingerprint()) && !staggersPolls ? fetchPolicy() : this)
         .onMessage(PolicyFetched.class, this::onPolicyFetched)
         .onMessage(SetPollInterval.class, this::setPollInterval)
@@ -247,7 +249,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private Behavior<Message> onPolicyFetched(PolicyFetched answer) {
     pollSchedule.recordFetched(answer.fingerprint());
     if (renewing || answer.policy().requiresRenewal(credentials)) {
-      pollSchedule.invalidate();
+      pollSchedule.invalidate(); // the policy cannot be applied yet, so fetch it again
     }
     return applyPolicy(new ApplyPolicy(answer.policy()));
   }
@@ -256,6 +258,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
     String fingerprint = pollSchedule.announced();
     getContext()
         .pipeToSelf(
+            // the log index up to which removed nodes are known
             renewalClient.policy(credentials.roster().index()),
             (policy, failure) ->
                 failure == null

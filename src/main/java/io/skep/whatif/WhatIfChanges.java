@@ -40,12 +40,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hypothetical changes that a what-if replay applies to the recorded history.
- *
- * @param removedNodes nodes that are removed at the start, or never join
- * @param addedNodes nodes that join at the start
- * @param specs the specs that services are updated to at the start, or created with. Later updates
- *     by users are skipped; those by automation are applied on top of these specs.
+ * The hypothetical changes that a what-if replay applies at the start of the recorded history. A
+ * removed node does not join later. Services are updated to, or created with, the {@code specs};
+ * later updates by users are skipped, and those by automation are applied on top.
  */
 public record WhatIfChanges(
     Set<NodeId> removedNodes, List<NewNodes> addedNodes, Map<ServiceId, ServiceSpec> specs) {
@@ -78,6 +75,7 @@ public record WhatIfChanges(
         (id, spec) -> {
           Versioned<Service> existing = view.services().get(id);
           if (existing != null) {
+            // an autoscaled service keeps its replica count
             ServiceSpec initial = ReplayedAutomation.withReplicasOf(spec, existing.value().spec());
             all.add(event(EntityKind.SERVICE, id.value(), new ServiceUpdated(initial), meta));
           }
@@ -151,7 +149,7 @@ public record WhatIfChanges(
                   event.recorded().meta());
           case ServiceRemoved removed -> input;
           case ServiceUpdated updated ->
-              // a user's update, or a scheduled job's run
+              // Drop users' updates and the runs of scheduled jobs; keep other automatic updates.
               input.automationKind() == null || input.automationKind() == Automatic.Kind.RUN
                   ? null
                   : input;

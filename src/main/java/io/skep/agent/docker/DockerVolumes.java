@@ -129,7 +129,8 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   }
 
   @Override
-  public Program withImageDefaults(Program program) {
+  public Program withImageDefaults(Program program) { // a Program is an image with a command
+    // an image that is deployed by its ID
     String image = PinnedImage.of(program.image()).map(PinnedImage::id).orElse(program.image());
     return Optional.of(image)
         .filter(name -> name.matches("\\w[\\w./:@-]*"))

@@ -114,7 +114,7 @@ public final class SecretPlugins implements SecretDrivers {
     try {
       PluginLookup.PluginAddress plugin = lookup.secretProvider(driver);
       try (PluginConnection connection = new PluginConnection(plugin.address())) {
-        if (plugin.legacy()) {
+        if (plugin.legacy()) { // not managed by the engine, so ask what it implements
           SecretProviderJson.requireProvider(connection.post("/Plugin.Activate", new byte[0]));
         }
         return SecretProviderJson.parseValue(

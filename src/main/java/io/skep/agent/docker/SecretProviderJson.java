@@ -103,7 +103,6 @@ final class SecretProviderJson {
     }
   }
 
-  /** Returns the error as one short line, with the secret value redacted. */
   private static String sanitizeError(String error, JsonNode value) {
     String plaintext =
         decodeBase64(value).map(bytes -> new String(bytes, UTF_8).strip()).orElse("");

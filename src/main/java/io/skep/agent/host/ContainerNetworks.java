@@ -15,17 +15,15 @@ import java.util.function.Consumer;
 
 /**
  * Sets up overlay networks and published ports in this node's kernel, as the managers specify. A
- * "plain container" is one that belongs to no task. Thread-safe.
+ * "standalone" container is one that belongs to no task. Thread-safe.
  */
 public interface ContainerNetworks extends AutoCloseable {
   /** The {@link #unavailableReason} of a node that has found another Skep daemon on its host. */
   String OTHER_DAEMON = "another Skep daemon carries the networks of this host";
 
   /**
-   * Confirms that the managers' network state has been applied to the kernel.
-   *
-   * @param version the version of the applied {@link NetworkUpdate}
-   * @param repairs descriptions of the settings that another program changed and Skep restored
+   * Confirms that the {@link NetworkUpdate} of this version has been applied to the kernel. {@code
+   * repairs} describes the settings that another program changed and Skep restored.
    */
   record AppliedState(long version, List<String> repairs) {
     public AppliedState {
@@ -36,8 +34,8 @@ public interface ContainerNetworks extends AutoCloseable {
   void setListener(Consumer<AppliedState> listener);
 
   /**
-   * Reports plain containers to the managers. The methods get the container's key and the network's
-   * ID, must not block, and are called repeatedly until the managers have the change.
+   * Reports standalone containers to the managers. The methods must not block, and are called until
+   * the managers have the change. They get IDs; a container attached before it had one has a key.
    */
   interface ContainerReporter {
     /** The container was removed, so its address is free. */
@@ -64,15 +62,13 @@ public interface ContainerNetworks extends AutoCloseable {
   }
 
   /**
-   * Waits until the running containers can reach all others. Called before a container starts and
-   * again afterwards.
-   *
-   * @throws io.skep.agent.engine.EngineException (unavailable) on timeout
+   * Waits until the running containers can reach all others; a timeout throws an {@code
+   * EngineException} (unavailable). Called before a container starts and again afterwards.
    */
   void awaitApplied();
 
   /**
-   * Like {@link #awaitApplied()}, for a plain container that was just given an address. The
+   * Like {@link #awaitApplied()}, for a standalone container that was just given an address. The
    * response with the address may arrive before the managers' update about its network.
    */
   void awaitApplied(OverlayAttachment attachment);
@@ -133,7 +129,7 @@ public interface ContainerNetworks extends AutoCloseable {
   @Override
   void close();
 
-  /** Returns a no-op implementation, which reports the reason to users unless that is empty. */
+  /** Returns a no-op implementation; a non-empty reason is its {@link #unavailableReason}. */
   static ContainerNetworks none(String reason) {
     return new NoContainerNetworks(reason);
   }

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the agent's image pulls and uses, for the cleanup that removes old images. Tracks them
- * even while the cleanup is off, so that it can be enabled when a disk is already full. Has no
- * thread of its own. Thread-safe.
+ * Records the agent's image pulls and uses in a ledger, for the cleanup that removes old images.
+ * Records them even while the cleanup is off, so that it can be enabled when a disk is already
+ * full. Has no thread of its own. Thread-safe.
  */
 public final class NodeImages {
   private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
@@ -40,7 +40,6 @@ public final class NodeImages {
     String freeSpace(long bytes) throws InterruptedException;
   }
 
-  /** Loads the ledger of earlier pulls from the Skep daemon's data directory. */
   public NodeImages(Optional<ImageStore> store, Path dataDir, InstantSource clock) {
     this.store = store;
     this.ledger = new PullLedger(dataDir.resolve("pulled-images.json"));
@@ -79,7 +78,6 @@ public final class NodeImages {
     pullOrCleanUp(store.get(), reference, pull);
   }
 
-  /** Pulls and records. If the disk is full, runs the cleanup and adds its outcome to the error. */
   private boolean pullOrCleanUp(ImageStore images, String reference, Runnable pull) {
     try {
       return pullAndRecord(images, reference, pull);
@@ -108,19 +106,19 @@ public final class NodeImages {
   }
 
   /**
-   * Returns the IDs of all images. Drops ledger entries for images that are gone, or that a user
-   * has changed, because the coming pull would hide that change.
+   * Returns the IDs of all images. Drops the ledger entries of images that are gone, or that a user
+   * has tagged, because the coming pull would hide that change.
    */
   private Set<String> syncLedger(ImageStore images, String reference) {
     List<PulledImage> recorded = ledger.all();
-    Set<String> ids = images.parents().keySet();
+    Set<String> ids = images.parents().keySet(); // maps the ID of every image to its parent's
     Optional<LocalImage> named = recorded.isEmpty() ? Optional.empty() : images.find(reference);
     for (PulledImage each : recorded) {
       if (!ids.contains(each.id())
           || named
               .filter(it -> it.id().equals(each.id()) && !each.coversAllTagsOf(it))
               .isPresent()) {
-        ledger.forget(each.id(), each.pulled());
+        ledger.forget(each.id(), each.pulled()); // unless it was pulled anew in the meantime
       }
     }
     return ids;

@@ -51,13 +51,9 @@ public record Links(Map<String, Link> byName) {
   private static final int IFA_INDEX_OFFSET = 4;
 
   /**
-   * A network device.
-   *
-   * @param master the index of the bridge that it is a port of; 0 for none
-   * @param peer the index of the other end of a veth pair, in that end's namespace
-   * @param mac its MAC address; empty if it has none
-   * @param hairpin whether its bridge sends packets back out of this port
-   * @param vxlan null unless it is a VXLAN device
+   * A network device. {@code master} is the index of its bridge (0 for none), and {@code peer} that
+   * of the other end of a veth pair, in that end's namespace. {@code mac} is empty if it has none.
+   * {@code hairpin} is whether its bridge sends packets back out of this port.
    */
   public record Link(
       int index,

@@ -52,12 +52,10 @@ public final class TaskStore {
   }
 
   /**
-   * The contents of the store.
-   *
-   * @param unreadable files that could not be parsed, with the reason
-   * @param term the highest Raft term from which this node has accepted assignments
-   * @param logPosition the position of the leader's event log at the last accepted assignments
-   * @param tasksMissingPayloads tasks with a container whose secrets and configs left memory
+   * The contents of the store. {@code unreadable} has the files that could not be parsed, with the
+   * reason. {@code term} is the highest Raft term from which this node has accepted assignments,
+   * and {@code logPosition} the position of the leader's event log at the last of them. "Payloads"
+   * are a container's secrets and configs, which a reboot erases.
    */
   public record Contents(
       List<StoredTask> tasks,
@@ -123,7 +121,7 @@ public final class TaskStore {
     }
   }
 
-  /** Reads the swarm's node IDs from before a restore from backup; NONE if there was none. */
+  /** Reads the node IDs from before the swarm was restored from a backup; NONE if it never was. */
   public FormerNodes readFormerNodes(List<String> unreadable) {
     try {
       byte[] content = files.read(FormerNodes.FILE).orElse(null);

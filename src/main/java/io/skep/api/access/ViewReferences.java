@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the networks, secrets, configs and volumes that a spec refers to, in a view (a snapshot
- * of the swarm state) and as the handlers do. Remembers their names for denial messages.
- *
- * @param used collects the name of each resolved object, by the action needed to use it
+ * of the swarm state) and as the API's handlers do. For denial messages, {@code used} collects each
+ * resolved object's name, by the permission that is needed to use the object.
  */
 record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> used)
     implements ReferenceResolver {
@@ -71,7 +70,7 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> use
     return found;
   }
 
-  /** Returns the anonymous volumes it would inherit from services the client may not change. */
+  /** Returns the anonymous volumes inherited from services that the client may not change. */
   @Override
   public List<String> othersVolumesInherited(ServiceSpec spec) {
     return new LocalData(view)

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 record DeployBody(JsonNode json) {
   static final Set<String> CANCEL_FIELDS = Set.of("message", "rollback");
   // overlap: update services while their dependencies are still monitored. plan: the fingerprint of
-  // a previewed plan. takeOver: replace the containers of a Compose project.
+  // a previewed plan. takeOver: replace the containers of a Compose project. commit: the version of
+  // the sources. allowPending: continue although tasks fit on no node.
   static final Set<String> UNDO_FIELDS =
       union(CANCEL_FIELDS, "commit", "timeout", "allowPending", "overlap", "plan");
   static final Set<String> OPERATION_FIELDS =
@@ -109,7 +110,7 @@ record DeployBody(JsonNode json) {
     return names.valueStream().map(JsonNode::asText).toList();
   }
 
-  /** Returns the client's Compose project. "filled" lists its bind sources that are not empty. */
+  /** Returns where the files came from; "filled" lists the non-empty bind sources on the client. */
   ProjectOrigin origin() {
     DeployBody origin =
         new DeployBody(new DeployBody(json.path("compose")).object(ProjectOrigin.KEY));
@@ -147,13 +148,14 @@ record DeployBody(JsonNode json) {
         images,
         flag("keepDigests", false),
         credentials,
-        !format.equals(FileFormat.STACK.id()),
-        new KeptImages(
+        !format.equals(FileFormat.STACK.id()), // whether to keep anonymous volumes
+        new KeptImages( // which services keep their image although its tag has moved
             format.equals(FileFormat.COMPOSE.id()),
             flag("takeOver", false),
             new DeployBody(json.path("compose")).flag(StackSpec.UPDATE_IMAGES, false)));
   }
 
+  /** Returns which images the client has built, and which a registry has "refused" to resolve. */
   ImageHints imageHints() {
     DeployBody hints = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
     String build = hints.text("build");

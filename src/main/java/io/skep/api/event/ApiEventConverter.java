@@ -41,7 +41,7 @@ final class ApiEventConverter {
   Optional<SwarmEvent> next(LoggedEvent logged) {
     SwarmView before = view;
     Object event = logged.recorded().event();
-    // Retention has removed history here. A "jump" is the placeholder for all archived events.
+    // Retention has removed this event's content, or the earlier events of its object (DETACHED).
     if (event instanceof EmptiedEvent
         || logged.isArchivePlaceholder()
         || logged.place() == EventPlace.DETACHED) {

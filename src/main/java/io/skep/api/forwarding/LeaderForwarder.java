@@ -32,25 +32,16 @@ final class LeaderForwarder {
 
   private final Managers managers;
   private final LiveView view;
-  private final LeaderCommands commands;
+  private final LeaderCommands commands; // accepts commands only while this manager leads
   private final ForwardedRequest forwardedRequest;
-  private final Function<String, Optional<InetSocketAddress>> addressOf;
-  private final SwarmHistory history;
+  private final Function<String, Optional<InetSocketAddress>> addressOf; // by manager ID
+  private final SwarmHistory history; // finds the result of a request whose leader failed
   private final LeaderRoute.Journal journal;
-  private final LongSupplier deadline;
-  private final LeaderWaitBudget leaderWait;
+  private final LongSupplier deadline; // the nanoTime until which a new request may wait
+  private final LeaderWaitBudget leaderWait; // limits all requests' wait once the leader is lost
   private final HeldRequests waiting; // the requests that wait for a leader
   private final ApprovalUses approvals; // lets a second user's approval be used only once
 
-  /**
-   * Creates a forwarder.
-   *
-   * @param commands knows whether this manager is the leader
-   * @param addressOf returns the control address of a manager, if known
-   * @param history finds the result of a request whose leader failed
-   * @param deadline returns the time until which a new request waits for a leader
-   * @param leaderWait the time that all requests together may wait for a leader
-   */
   LeaderForwarder(
       Managers managers,
       LiveView view,
@@ -89,7 +80,7 @@ final class LeaderForwarder {
             "%.6s-%s".formatted(managers.selfId(), request.id()),
             view.current().index(),
             deadline.getAsLong());
-    return waiting.isAnyWaiting()
+    return waiting.isAnyWaiting() // queue behind earlier requests
             && !commands.acceptsCommands()
             && !ForwardedRequest.isForwarded(request)
         ? retryLater(call, null)
@@ -97,20 +88,15 @@ final class LeaderForwarder {
   }
 
   /**
-   * A request on its way to the leader.
-   *
-   * @param id identifies the request on other managers
-   * @param startIndex an event index from before the request, where the search for its result
-   *     starts
+   * A request on its way to the leader; other managers know it by {@code id}. {@code startIndex} is
+   * an event index from before the request, where the search for its result starts.
    */
   private record Call(
       ApiRequest request, Handler localHandler, String id, long startIndex, long deadline) {}
 
   /**
-   * An attempt that a leader received but did not respond to. The next leader can find out from the
-   * journal whether the request was executed.
-   *
-   * @param id identifies the request on the leader that did not respond
+   * An attempt that a leader received under {@code id} but did not respond to. The next leader can
+   * find out from the journal whether the request was executed.
    */
   private record LostAttempt(String leader, String id, ApiException error) {}
 
@@ -196,7 +182,7 @@ final class LeaderForwarder {
   /**
    * Handles a failed request. A leader that was deposed, or whose disk is full, does not know
    * whether its last writes will be committed. The next leader does, so the request is passed on to
-   * it.
+   * it, unless a {@code writeProblem} (such as a failed database) would stop that as well.
    */
   private CompletionStage<ApiResponse> handleFailure(Call call, Throwable cause) {
     boolean cannotCommit = !commands.acceptsCommands() || !journal.canWrite();

@@ -33,9 +33,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal requests for a one-off task that the client's manager sends to the leader: create
- * the task, set its desired state, renew its lease. The client's manager chooses the task's ID, so
- * that each request can be retried with a new leader.
+ * The internal requests for a one-off task ({@code skep run}) that the client's manager sends to
+ * the leader: create the task, set its desired state, renew the lease that shows the client is
+ * connected. That manager chooses the task's ID, so that each request can be retried with a new
+ * leader.
  */
 public final class RunLeaderRequests {
   private static final String CREATE = InternalRequest.PATH_PREFIX + "run/create";
@@ -66,7 +67,6 @@ public final class RunLeaderRequests {
     this.leases = leases;
   }
 
-  /** Adds the leader's handlers to the internal routes that other managers call. */
   public void addTo(Router.Builder routes) {
     routes
         .post(CREATE, gate.onLeader(this::onCreate))
@@ -133,7 +133,7 @@ public final class RunLeaderRequests {
         new ContainerEntered(
             "run",
             task.serviceName() + "." + task.slot() + "." + id,
-            OneOffNames.originService(task.serviceId()).value(),
+            OneOffNames.originService(task.serviceId()).value(), // the service that it was run from
             creation.request().cmd(),
             creation.request().details(),
             id.value(),

@@ -88,7 +88,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
     ActiveSwarm swarm = lifecycle.activeSwarm().orElse(null);
     boolean clusterAllowed = rights.allowsSome(new Action(verb, Kind.CLUSTER_VOLUME));
     boolean localAllowed = rights.allows(new Action(verb, Kind.VOLUME));
-    // Route a client that may only read cluster volumes there, so the denial names that right.
+    // A client that may only read cluster volumes is routed to them, so the denial names that kind.
     boolean explainsDenial =
         !localAllowed && rights.allows(new Action(Verb.READ, Kind.CLUSTER_VOLUME));
     if (swarm == null || !(clusterAllowed || explainsDenial)) {

@@ -57,9 +57,7 @@ final class Fields {
         parent + "/" + field, DISPLAY_NAMES.getOrDefault(field, words(field)));
   }
 
-  /**
-   * Returns a name that makes {@link SecretMasking} hide the CA key, the only credential; else "".
-   */
+  /** Returns a name that makes {@link SecretMasking} hide the CA's key; "" for any other field. */
   static String credentialName(String field) {
     return field.equals("SigningCAKey") ? "key" : "";
   }
@@ -111,7 +109,7 @@ final class Fields {
     return CAMEL_CASE_BOUNDARY.matcher(field).replaceAll(" ").toLowerCase(Locale.ROOT);
   }
 
-  static List<String> words(JsonNode list) {
+  static List<String> words(JsonNode list) { // the strings of an array
     return list.valueStream().map(JsonNode::asText).toList();
   }
 }

@@ -44,7 +44,7 @@ final class PastObjects {
     this.view = view;
   }
 
-  /** Returns the visible object with this id, if it was created at or before the view's index. */
+  /** Returns the object if the client may see it, and it was created by the view's index. */
   Optional<NamedObject> get(EntityKind kind, String id) {
     return read(kind, id).filter(visible);
   }
@@ -72,7 +72,7 @@ final class PastObjects {
                   kind == EntityKind.NODE
                       ? hostnames(new NodeId(id)).reversed().stream().findFirst().orElse("")
                       : name(payload(first));
-              return new NamedObject(kind, id, name, first.index(), last, true);
+              return new NamedObject(kind, id, name, first.index(), last, true); // true: removed
             });
   }
 
@@ -128,7 +128,6 @@ final class PastObjects {
         .orElse(null);
   }
 
-  /** Returns the task that had a container with this id prefix. */
   Optional<NamedObject> taskByContainer(String idPrefix) {
     return log.backFrom(view.index(), 1)
         .filter(event -> mayHaveType(event, "task-status-changed"))
@@ -209,6 +208,7 @@ final class PastObjects {
   }
 
   private static String idOf(StoredEvent event) {
+    // a persistence ID is KIND|ID
     return event.persistenceId().substring(event.persistenceId().indexOf('|') + 1);
   }
 }

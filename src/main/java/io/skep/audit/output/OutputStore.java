@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * and throw {@link UncheckedIOException}.
  */
 public final class OutputStore {
-  /** A service's creation (as a log index), its file's digest, and its oldest failure's time. */
+  /** A stored file: its service's creation (a log index), its digest and its oldest failure. */
   record Summary(long createdIndex, String digest, Optional<Instant> oldestFailure) {}
 
   private final OutputFiles files;
@@ -35,7 +35,6 @@ public final class OutputStore {
     this.view = view;
   }
 
-  /** Returns a digest of each service's stored output, by service id. */
   public synchronized Map<String, String> digests() {
     return summaries().entrySet().stream()
         .collect(Collectors.toMap(each -> each.getKey().value(), each -> each.getValue().digest()));

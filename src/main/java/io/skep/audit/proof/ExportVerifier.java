@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Verifies each event of a log export against the signed Merkle root. Needs 32 bytes of memory per
  * 256 events.
  *
- * <p>{@link ExportLines} describes the format. A tile is a group of 256 hashes, "gaps" are events
- * whose content is missing, and "kept" events are copies from outside the exported range that later
- * events depend on. The "seal" line signs the kept events. "Peaks" are roots of complete subtrees.
+ * <p>{@link ExportLines} describes the format. A checkpoint is the tree's signed size and root. A
+ * tile is a group of 256 hashes, and "peaks" are roots of complete subtrees. "Gaps" are emptied
+ * events, whose content retention has removed; a retention event logs such a removal. "Kept" events
+ * are copies from outside the exported range that later events depend on; the "seal" line signs
+ * them.
  */
 public final class ExportVerifier {
   private final ExportReader in;
@@ -30,7 +32,7 @@ public final class ExportVerifier {
   private final VerifierKey ownKey;
   private final Checkpoint checkpoint;
   private final ExportStart start;
-  private final CompactRange tree;
+  private final CompactRange tree; // the Merkle tree of the events verified so far
 
   /** The root hash of each full tile of 256 events in the file. */
   private final List<Hash> tileRoots = new ArrayList<>();
@@ -63,12 +65,8 @@ public final class ExportVerifier {
   public record KnownCheckpoint(String name, Checkpoint checkpoint) {}
 
   /**
-   * The result of a successful verification.
-   *
-   * @param signers those of the trusted keys that have signed the file
-   * @param emptiedEvents how many events have no content
-   * @param start what the file claims about the events before it, which are not verified
-   * @param signsGaps whether the file has signed lists of its gaps
+   * The result of a successful verification. {@code signers} are the trusted keys that signed the
+   * file. {@code start} is its claim about the events before it, which are not verified.
    */
   public record Verified(
       Checkpoint checkpoint,
@@ -153,13 +151,12 @@ public final class ExportVerifier {
 
   /**
    * Verifies a complete export, except for its {@link Verified#unsignedGaps}, which a later file
-   * may account for.
+   * may account for. Throws for the first problem found.
    *
    * @param keys the trusted keys. If empty, the file's own key is used, which only proves that the
    *     file is complete and undamaged
    * @param known must be a prefix of the same log; null for none. It is ignored if it ends before
    *     the file's {@linkplain Verified#start start}
-   * @throws VerificationException with the first problem found
    */
   public static Verified verify(
       InputStream file, List<VerifierKey> keys, @Nullable KnownCheckpoint known, Progress progress)

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks and rewrites the references of services to networks, secrets and configs. */
 public final class References {
-  /** Maps the ID of a referenced object to the ID to use instead. */
   public interface IdMapper {
     String of(EntityKind kind, String id, String name);
   }
@@ -106,6 +105,7 @@ public final class References {
         + (needsFile ? " FILE" : "");
   }
 
+  // LogDriver is the type of every driver
   private static void addDriver(List<String> arguments, String option, @Nullable LogDriver driver) {
     String name = driver == null ? null : driver.name();
     if (name != null && !name.isEmpty()) {

@@ -91,8 +91,9 @@ final class UndoPlanner {
     if (currentSpec == null) {
       return original.old() == null ? Optional.empty() : conflict(object + " was removed since");
     }
+    // so that autoscaling and the like cause no conflict
     SpecChange change = original.rebasedOnto(currentSpec);
-    Record old = change.old();
+    Record old = change.old(); // changed() is the spec after the event
     if (old == null) {
       return SpecLookup.same(currentSpec, change.changed())
           ? Optional.of(object.with(null))
@@ -123,7 +124,7 @@ final class UndoPlanner {
   UndoPlan plan() {
     // Do not remove a secret or config that replaced a removed one, as its content is needed.
     for (Target target : List.copyOf(targets.values())) {
-      if (target.spec() instanceof PayloadSpec
+      if (target.spec() instanceof PayloadSpec // a secret or config
           && current.find(target.kind(), target.id()).isEmpty()) {
         current
             .idByName(target.kind(), target.name())
@@ -143,9 +144,9 @@ final class UndoPlanner {
   }
 
   /**
-   * Sorts steps into the order of {@code docker stack}, so that the undo itself counts as one
-   * command. Keeps the order if a network is replaced, because the new one may need the name or
-   * subnet of the old one, and must wait for its removal.
+   * Sorts steps as {@code docker stack} sends its requests, so that the history recognizes them as
+   * one stack command, which can be undone as a whole. Keeps the order if a network is replaced,
+   * because the new one may need the name or subnet of the old one, and must wait for its removal.
    */
   private static List<Step> inStackOrder(List<Step> steps) {
     boolean replacesNetwork =
@@ -204,7 +205,7 @@ final class UndoPlanner {
               + References.createCommand(target.kind(), target.name(), spec, masking));
       return Optional.empty();
     }
-    // The rebalance label refers to revisions of the old service.
+    // Drop the label that marks tasks to be rebalanced: it names a revision of the old service.
     Record fresh =
         spec instanceof ServiceSpec service ? service.withoutLabel(RebalanceLabel.LABEL) : spec;
     return step(Action.CREATE, target.with(withCurrentIds(fresh, target)), 0, List.of());

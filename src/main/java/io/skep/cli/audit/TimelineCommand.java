@@ -84,7 +84,7 @@ public final class TimelineCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (ApiClient apiClient = apiClientOptions.streamingClient()) {
-      When.Time moment =
+      When.Time moment = // a range from first to last, such as a whole second
           at == null ? When.Time.exactly(lastFailure(apiClient)) : time(apiClient, at);
       List<JsonNode> events = new ArrayList<>();
       read(
@@ -142,7 +142,6 @@ public final class TimelineCommand implements Callable<Integer> {
     return Instant.parse(last.get());
   }
 
-  /** Whether an event's summary reports a change to a failure state, such as failed or down. */
   public static boolean isFailure(String summary) {
     return summary.matches("\\w+ -> (failed|rejected|orphaned|down|(rollback_)?paused)\\b.*");
   }

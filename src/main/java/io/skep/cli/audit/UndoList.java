@@ -63,8 +63,9 @@ final class UndoList {
     }
     if (!UNDOABLE_KINDS.contains(event.path("kind").asText())
         || event.at("/data/automatic/kind").asText().matches("RUN|SCALING|REBALANCE")) {
-      return; // These events cannot be undone, and would crowd out the others.
+      return; // Such kinds and automatic updates cannot be undone, and would crowd the list.
     }
+    // A user's request has the cause "command:ID METHOD PATH".
     String request = event.path("cause").asText().replaceFirst("^command:", "").split(" ", 2)[0];
     String subject = event.at("/told/subject").asText();
     String summary = event.at("/told/what").asText();

@@ -53,7 +53,7 @@ record EndpointChoice(
             ? Optional.of(context)
             : address().or(() -> firstSetVariable("DOCKER_CONTEXT"));
     List<String> aliases = new ArrayList<>(List.of(projectContext, config.address(projectContext)));
-    SwarmContext.find(config, projectContext)
+    SwarmContext.find(config, projectContext) // a context of Skep's that lists several hosts
         .ifPresent(
             swarmContext ->
                 swarmContext
@@ -120,7 +120,7 @@ record EndpointChoice(
         .filter(endpoint -> !isLocalEngine(endpoint));
   }
 
-  /** False while the node's swarm keeps Skep 0.3.0's defaults, where only --context counts. */
+  /** False if a marker file says that, as in Skep 0.3.0, only --context selects a context. */
   private static boolean followsContexts() {
     return !Files.exists(Path.of(Endpoint.DEFAULT_SOCKET).resolveSibling(Default.NO_CONTEXTS_FILE));
   }

@@ -73,7 +73,7 @@ final class VolumeList implements Runnable {
       if (!volume.path("problem").asText().isEmpty()) {
         out.println();
         out.println(PlainText.line(volume.path("problem").asText()));
-        // remedies
+        // the commands that would solve the problem
         volume.path("next").forEach(next -> out.println("  " + PlainText.line(next.asText())));
       }
     }

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks that canaries (an update's first few tasks) can run beside the old tasks of the stable
+ * Checks that canaries (an update's first few tasks) can run beside the tasks of the old, "stable"
  * spec, and are healthy when they are promoted, which lets the update replace the other tasks.
  */
 public final class CanaryRules {
@@ -51,7 +51,7 @@ public final class CanaryRules {
     if (before == null) {
       return checkVolumeSharing(view, next, next);
     }
-    if (step == null || step == CanaryStep.END) {
+    if (step == null || step == CanaryStep.END) { // the update starts no canaries
       return Optional.empty();
     }
     return findRemovedEndpoint(view, before.withoutCanaries().spec(), next)

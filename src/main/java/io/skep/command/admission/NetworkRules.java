@@ -32,7 +32,8 @@ import java.util.Optional;
 
 /**
  * Checks that network names and subnets are unique, and that no network in use is removed. A rule
- * is a set of locks, and a check on the latest swarm state that runs while they are held.
+ * is a set of locks, and a check on the latest swarm state that runs while they are held. Commands
+ * share a lock only if they take it in the same mode, such as {@code USED} or {@code REMOVED}.
  */
 public final class NetworkRules {
   private NetworkRules() {}
@@ -68,7 +69,7 @@ public final class NetworkRules {
     return Objects.requireNonNullElse(spec.name(), "");
   }
 
-  private static boolean needsSubnet(NetworkSpec spec) {
+  private static boolean needsSubnet(NetworkSpec spec) { // predefined: host or bridge
     return !spec.predefined() && spec.usesOverlayDriver();
   }
 
@@ -88,8 +89,8 @@ public final class NetworkRules {
   }
 
   /**
-   * Checks the VXLAN IDs and subnets. Reports as the Docker Engine does (hence the {@code false}),
-   * because Docker Swarm's managers have no such errors: they create a network that does not work.
+   * Checks the VXLAN IDs and subnets. The errors are worded as the Docker Engine's, without a gRPC
+   * prefix ({@code false}), because Docker Swarm's managers create a broken network instead.
    */
   private static Optional<Rejection> checkSubnets(SwarmView view, NetworkId id, NetworkSpec spec) {
     Optional<Long> taken =

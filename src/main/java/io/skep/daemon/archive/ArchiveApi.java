@@ -95,9 +95,9 @@ final class ArchiveApi {
 
   private ArchiveApi() {}
 
-  /** Returns the routes. The route builders require {@code engine}, but no response uses it. */
+  /** The route builders require {@code engine} and a TTL (zero), but no response uses them. */
   static Router of(EventLog log, LiveView view, EngineProxy engine, Executor readers) {
-    FixedSwarm swarm =
+    FixedSwarm swarm = // a stub of a swarm with one manager and no agents
         FixedSwarm.of(
             view, new LeaderCommands(), log, new NoKeys(), new IdSource(new SecureRandom()));
     AuditSource audit = new AuditSource(new EventHistory(log), view, log::lastIndex);

@@ -24,12 +24,9 @@ public final class SettingNames {
   private SettingNames() {}
 
   /**
-   * Reports unknown keys. One outside {@code skep} does not throw, because it may belong to a
-   * library or be a variable of the file.
-   *
-   * @param userConfig the user's file, unresolved
-   * @param known all defaults, including those of libraries
-   * @throws ConfigException for an unknown key below {@code skep}
+   * Reports the keys of the user's unresolved file that are not among the {@code known} defaults.
+   * An unknown key below {@code skep} throws {@link ConfigException}; any other does not, because
+   * it may belong to a library or be a variable of the file.
    */
   public static List<Finding> findUnknown(Config userConfig, Config known) {
     Map<String, ConfigValue> entries = new TreeMap<>();

@@ -19,7 +19,7 @@ import io.skep.model.ObjectRejection.NotFound;
 import io.skep.model.address.ContainerEndpoint;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a network's commands into events. Its spec is fixed; standalone containers come and go. */
+/** Turns a network's commands into events. Only its attached standalone containers change. */
 public record NetworkDecider(String id) implements Decider<NetworkCommand, NetworkEvent, Network> {
   @Override
   public Decision<NetworkEvent> decide(@Nullable Network state, NetworkCommand command) {
@@ -40,6 +40,7 @@ public record NetworkDecider(String id) implements Decider<NetworkCommand, Netwo
 
   private static Decision<NetworkEvent> create(@Nullable Network state, CreateNetwork command) {
     if (state == null) {
+      // its subnets and VXLAN IDs
       return Decision.accept(new NetworkCreated(command.spec(), command.allocation()));
     }
     return !state.removed() && state.spec().equals(command.spec())

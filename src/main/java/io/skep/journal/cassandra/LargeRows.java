@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records size hints for large rows, and uses them to read rows in pages of a few MiB.
  *
- * <p>The hints are rows of {@code skep_log} in partitions below -2, because an existing keyspace
- * cannot be assumed to get new tables or columns. A hint has the row's position in {@code
- * log_index} and its size in {@code atomic_left}. A wrong or missing hint only affects page size.
+ * <p>The hints are rows of the event table {@code skep_log} in partitions below -2, because an
+ * existing keyspace cannot be assumed to get new tables or columns. They reuse its columns: {@code
+ * log_index} for the row's position, {@code atomic_left} for its size. A wrong or missing hint only
+ * affects page size.
  */
 final class LargeRows {
   /** The highest partition number that holds hints. */
@@ -41,7 +42,7 @@ final class LargeRows {
   private final PreparedStatement insert;
   private final PreparedStatement select;
 
-  /** The series that have returned a large page, so their hints are read before the first page. */
+  /** The sequences that have returned a large page; their hints are read before the first page. */
   private final Set<RowSequence> largeSeries = ConcurrentHashMap.newKeySet();
 
   /**
@@ -49,7 +50,6 @@ final class LargeRows {
    * partition}, and {@code contentColumn} is the column that may be large.
    */
   record RowSequence(long partition, String positionColumn, String contentColumn) {
-    /** The rows of the log bucket that contains this index. */
     static RowSequence ofLog(long index) {
       return new RowSequence(
           FIRST_HINT_PARTITION - index / LogTable.BUCKET_SIZE, "log_index", "payload");
@@ -58,6 +58,7 @@ final class LargeRows {
     static RowSequence ofEntity(String persistenceId) {
       var hash = UUID.nameUUIDFromBytes(persistenceId.getBytes(StandardCharsets.UTF_8));
       return new RowSequence(
+          // far below the partitions of the log's hints
           Long.MIN_VALUE + (hash.getMostSignificantBits() >>> 2), "sequence_nr", "event");
     }
   }

@@ -88,9 +88,7 @@ final class TermHistory {
         .toList();
   }
 
-  /**
-   * Takes rows ordered by index and term; returns the valid ones up to a gap or a partial write.
-   */
+  /** Returns the valid rows of a list sorted by index and term, up to a gap or partial write. */
   List<LogRow> contiguousRows(List<LogRow> rows, long from) {
     var valid = new ArrayList<LogRow>();
     int completeCount = 0;
@@ -102,7 +100,7 @@ final class TermHistory {
       if (row.index() == next && isValid(row.term(), next)) {
         valid.add(row);
         next++;
-        if (row.remainingInWrite() == 0) {
+        if (row.remainingInWrite() == 0) { // the last row of an atomic write
           completeCount = valid.size();
         }
       }

@@ -54,6 +54,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     return write.messages().size() == 1 && write.messages().head() instanceof AtomicWrite;
   }
 
+  // caught up: the store has all acknowledged events
   private boolean hasNothingToReplay(ReplayMessages replay) {
     return journal.caughtUp().isDone()
         && entityWrites.inFlight(replay.persistenceId()) == null
@@ -174,6 +175,7 @@ public final class RaftWriteJournal extends AsyncWriteJournal {
     long last = max > to - from ? to : from + max - 1;
     journal
         .eventsOf(persistenceId, from, last)
+        // emptied: retention removed its content
         .filter(event -> !journal.reader().event(event).isEmptied())
         .forEach(event -> replay.accept(toPersistentRepr(event.row())));
   }

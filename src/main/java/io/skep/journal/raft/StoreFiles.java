@@ -190,7 +190,7 @@ final class StoreFiles implements AutoCloseable {
     }
   }
 
-  /** The first page of an entity's events in a range; stops once the byte limit is exceeded. */
+  /** An entity's first stored events in a range of sequence numbers, up to about maxBytes. */
   List<EventStore.IndexedRow> eventsOf(String persistenceId, long from, long to, long maxBytes)
       throws RocksDBException {
     var found = new ArrayList<EventStore.IndexedRow>();

@@ -57,7 +57,7 @@ public final class ImagePrefetcher implements NodeWork<ImagePrefetcher.Update> {
   private Stream<Update> newUpdate(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     if (service == null
-        || service.hasNoOpenUpdate()
+        || service.hasNoOpenUpdate() // open: under way or paused
         || service.hasPausedUpdate()
         || !view.supports(requiredFeature())) {
       startedRevisions.remove(id);

@@ -54,7 +54,7 @@ public enum SecretMasking {
   /** Masks the arguments of a command, and preserves their number. */
   public List<String> maskCommand(List<String> arguments) {
     // Searches each argument alone, because it may be a script, and in the joined line, because it
-    // may be an option's value. There, NULs replace its blanks and quotes so it stays one word.
+    // may be an option's value. In that line, NULs replace an argument's blanks and quotes.
     BitSet inLine =
         positionsToMask(
             "",
@@ -65,6 +65,7 @@ public enum SecretMasking {
     boolean isScript = arguments.size() == 1;
     for (String word : arguments) {
       BitSet hidden = inLine.get(start, start + word.length());
+      // unless it is an option's value, search a script only alone
       if (!hidden.get(0) && isScript) {
         hidden.clear();
       }
@@ -76,7 +77,6 @@ public enum SecretMasking {
     return masked;
   }
 
-  /** Masks a command and joins its arguments, quoting those with blanks or quotes. */
   public String maskCommandLine(List<String> arguments) {
     return String.join(
         " ",
@@ -116,8 +116,8 @@ public enum SecretMasking {
   }
 
   /**
-   * Whether the value is no secret despite its name, such as a switch or a reference. A value that
-   * starts with {@code $} is not harmless, because no shell will expand it.
+   * Whether the value is no secret despite its name, such as a switch or a reference to a secret. A
+   * value that starts with {@code $} is not harmless, because no shell will expand it.
    */
   private static boolean isHarmless(String name, String value) {
     return (CredentialPatterns.isReference(value) && !value.startsWith("$"))

@@ -70,7 +70,7 @@ public final class ServiceLimits {
                         memory(spec, tasks)));
   }
 
-  /** Returns the number of slots in the spec; 0 for a global service, which has one per node. */
+  /** Returns the number of replicas or job completions ("slots"); 0 for a global service. */
   public static long slotCount(ServiceSpec spec) {
     return Math.max(replicas(spec), completions(spec));
   }
@@ -81,7 +81,7 @@ public final class ServiceLimits {
   }
 
   private static long memory(ServiceSpec spec, long tasks) {
-    return Demand.ofService(Size.of(spec), tasks).memory();
+    return Demand.ofService(Size.of(spec), tasks).memory(); // on a manager
   }
 
   private static long replicas(ServiceSpec spec) {

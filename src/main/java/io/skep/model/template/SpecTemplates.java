@@ -17,7 +17,7 @@ public final class SpecTemplates {
   /** The root value of the templates, which Go calls "dot". */
   private final Struct dot;
 
-  private final ExpansionBudget budget = ExpansionBudget.forSpec();
+  private final ExpansionBudget budget = ExpansionBudget.forSpec(); // limits the work and output
 
   private SpecTemplates(TaskContext context) {
     this.dot = context.templateData();
@@ -103,7 +103,7 @@ public final class SpecTemplates {
     if (options == null) {
       return null;
     }
-    LogDriver driver = options.driverConfig();
+    LogDriver driver = options.driverConfig(); // the type is also used for volume drivers
     return new VolumeOptions(
         options.noCopy(),
         withErrorPrefix("expanding volume labels", () -> expandValues(options.labels())),

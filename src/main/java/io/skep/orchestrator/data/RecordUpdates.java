@@ -29,7 +29,8 @@ import java.util.TreeMap;
  * Turns a node's findings on its local volumes into events that update the swarm's volume records.
  * A volume's "users" are the slots (service replicas) that have run with it. It is "lost" if its
  * files are missing, deleted or moved away; "second writers" are containers that run the same
- * program on it concurrently.
+ * program on it concurrently. Its "id" is a marker stored beside its files. It is a slot's "current
+ * copy" if the slot's data lives there. A "move" transfers volumes in parts between nodes.
  *
  * @param leaderSince when this leader was elected; a wait that expired before then starts again
  */
@@ -42,6 +43,7 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
         .all()
         .forEach(
             record ->
+                // a host gets a new ID when it rejoins
                 all.computeIfAbsent(localData.currentNode(record.host()), _ -> new ArrayList<>())
                     .add(record));
     for (Versioned<Move> move : view.shared().moves().underWay().values()) {
@@ -51,14 +53,13 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
           .forEach(part -> all.putIfAbsent(part.to().id(), new ArrayList<>()));
     }
     new ExpectedVolumes(localData)
-        .unrecorded()
+        .unrecorded() // volumes that a node must protect, but has no record of
         .keySet()
         .forEach(id -> all.putIfAbsent(id, new ArrayList<>()));
     all.keySet().removeIf(id -> !canBeQueried(view, id));
     return all;
   }
 
-  /** Whether the node is up, and its release supports volume checks. */
   public static boolean canBeQueried(SwarmView view, NodeId id) {
     return view.node(id)
         .map(Versioned::value)
@@ -107,7 +108,7 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
     // Abandon the data at the deadline, unless a container uses the volume and will refill it.
     return startsEmptyAt(localData, record, leaderSince)
         .filter(due -> !now.isBefore(due) && !finding.inUse())
-        .map(_ -> new DataEvent.VolumeGivenUp(target, false));
+        .map(_ -> new DataEvent.VolumeGivenUp(target, false)); // false: no operator asked
   }
 
   private Optional<DataEvent> seenEvent(VolumeRecord record, VolumeFinding finding, Target target) {
@@ -127,6 +128,7 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
                 target,
                 finding.id(),
                 state,
+                // whether it was replaced
                 !id.isEmpty() && !id.equals(finding.id()) && record.state().mayHoldData()))
         : Optional.empty();
   }
@@ -158,6 +160,7 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
         && localData.usersNeedingData(record).stream()
             .allMatch(
                 user ->
+                    // only its name is known
                     isFromOldService(user) && !user.serviceId().equals(LocalData.UNKNOWN_SERVICE))
         && record.users().stream().noneMatch(user -> localData.hasUnresolvedLoss(record, user));
   }
@@ -180,6 +183,7 @@ public record RecordUpdates(LocalData localData, NodeId node, Instant leaderSinc
     List<SlotUse> users = localData.usersNeedingData(record);
     Duration maxWait = Duration.ZERO;
     for (SlotUse user : users) {
+      // only this policy has a timeout
       if (!(localData.policy(user) instanceof DataPolicy.After(Duration wait))) {
         return Optional.empty();
       }

@@ -25,8 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the next commands of a deployment. A rollback follows the same rules as the rollout, except
- * that it records a failed step and continues.
+ * Plans the next commands of a stack deployment, which has one "step" for each object that it
+ * changes. A rollback follows the same rules as the rollout, except that it records a failed step
+ * and continues. A "cause" is the log index of the event that led to a command.
  */
 final class RolloutPlan {
   /** How long a failed new service is kept, so that the leader can fetch its last output. */
@@ -36,7 +37,7 @@ final class RolloutPlan {
   private final Deployment deployment;
   private final boolean isRollback;
   private final List<PlannedCommand> commands = new ArrayList<>();
-  private final List<Instant> wakeTimes = new ArrayList<>();
+  private final List<Instant> wakeTimes = new ArrayList<>(); // when to plan again without an event
 
   private record StepStatus(ServiceStep step, Readiness readiness) {}
 
@@ -62,6 +63,7 @@ final class RolloutPlan {
                 SharedObjectSteps.afterServices(view, rollout.changes(), rollout::isFinished)))) {
       addOwnCommand(
           new EndDeployment(
+              // the encryption keys of new secrets and configs that do not exist
               isRollback, SharedObjectSteps.keysToDestroy(view, deployment.changes())),
           rollout.causeIndex());
     }
@@ -107,15 +109,15 @@ final class RolloutPlan {
             .toList();
   }
 
-  /** Plans the service steps; returns whether all of them have finished. */
+  /** Starts the service steps that wait for no others; returns whether all have finished. */
   private boolean planServices() {
     List<StepStatus> started = new ArrayList<>();
     List<ServiceStep> waiting = new ArrayList<>();
     for (ServiceStep step : rollout.changes().services()) {
-      if (rollout.isFinished(step.name())) {
+      if (rollout.isFinished(step.name())) { // its service can still fail later
         (isRollback ? Optional.<Readiness>empty() : rollout.laterFailure(step))
             .ifPresent(found -> started.add(new StepStatus(step, found)));
-      } else if (rollout.isChangedOrAwaited(step)) {
+      } else if (rollout.isChangedOrAwaited(step)) { // awaited: a changed service depends on it
         rollout
             .readiness(step)
             .or(() -> concurrentChange(step))
@@ -208,7 +210,7 @@ final class RolloutPlan {
 
   /** Returns a problem if a rollback has re-created the service without its data; else null. */
   private @Nullable String lostData(ServiceStep step) {
-    // A slot's move is the last time that it started on a node without its data (its "home").
+    // "homes" tracks each replica's volumes; a "move" is a start on a node without them.
     boolean hasMoved =
         isRollback
             && step.action() == Action.CREATE

@@ -30,7 +30,7 @@ public final class GroupStorage {
   /**
    * Checks the log against the state machine, removes the remains of an interrupted first start,
    * and, if requested, makes this member the only one of its group. If the log is damaged, throws
-   * {@link LogCorruptException} and changes nothing.
+   * {@link LogCorruptException} and leaves the log as it is.
    */
   public static GroupStorage prepare(GroupConfig config, ManagerGroup.StateMachineProgress progress)
       throws IOException {
@@ -87,7 +87,7 @@ public final class GroupStorage {
     return switch (config.start()) {
       case FORCE_NEW_GROUP -> true;
       case JOIN -> false;
-      case FOUND -> config.listen().isEmpty() || memberCount(groupDir) <= 1; // founds a new group
+      case FOUND -> config.listen().isEmpty() || memberCount(groupDir) <= 1; // FOUND: create one
     };
   }
 

@@ -36,7 +36,7 @@ public final class QuorumCheck {
 
   private final RaftServer.Division division;
 
-  /** The latest log appender for each follower. */
+  /** The latest log appender (Ratis's sender of entries and heartbeats) for each follower. */
   private final Map<RaftPeerId, LogAppender> appenders;
 
   private final List<PendingCheck> pendingChecks = new ArrayList<>();
@@ -124,7 +124,6 @@ public final class QuorumCheck {
     pendingChecks.remove(check);
   }
 
-  /** Handles a follower's reply to this member as the leader. */
   void onReply(LogAppender appender, AppendEntriesReplyProto reply) {
     if (reply.getResult() == AppendResult.NOT_LEADER) {
       return;

@@ -194,7 +194,7 @@ public record ContainerInterfaces(
     kernel.change(
         Route.of(REPLY_TABLE, Address.any(own.isIpv6()), device.index(), router).addRequest());
     // The kernel stores a path MTU in one route, and an unbound socket looks in the main table. So
-    // the main table is tried first, but only for routes through this device's group.
+    // the main table is tried first, but only for routes via this device, marked by a group.
     kernel.change(LinkChanges.setGroup(device.index(), REPLY_TABLE));
     List<RoutingRule> existing = RoutingRule.read(kernel);
     for (RoutingRule rule :

@@ -55,7 +55,7 @@ final class PathProbes implements AutoCloseable {
   private static final Duration SEARCH_STEP_DELAY = Duration.ofMillis(200);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
-  private final int self;
+  private final int self; // this node's number; each node has a unique one
   private final int mtu;
   private final Map<String, Integer> nodeNumbers = new HashMap<>();
   private final ProbeDevice device;
@@ -117,7 +117,6 @@ final class PathProbes implements AutoCloseable {
     return probes;
   }
 
-  /** Probes the paths to these nodes concurrently. */
   Map<String, AgentAnswer.Path> probe(Collection<String> nodes)
       throws IOException, InterruptedException {
     Map<String, Future<AgentAnswer.Path>> futures = new HashMap<>();
@@ -154,7 +153,7 @@ final class PathProbes implements AutoCloseable {
   }
 
   private AgentAnswer.Path probePath(int node) throws IOException, InterruptedException {
-    if (!passes(node, 0) || (tunnel != null && !isReliable(node))) {
+    if (!passes(node, 0) || (tunnel != null && !isReliable(node))) { // size 0: a fragmented probe
       return new AgentAnswer.Path(false, 0, false);
     }
     int maxSize = findMaxSize(node);
@@ -190,6 +189,7 @@ final class PathProbes implements AutoCloseable {
     if (passes(node, mtu)) {
       return mtu;
     }
+    // Each round sends sizes between the best so far and the bound, in ever smaller steps.
     int upperBound = mtu;
     for (int step : SEARCH_STEPS) {
       int best = maxAcked.getOrDefault(node, SMALL_BYTES);

@@ -45,14 +45,14 @@ final class ServiceChecks {
         () -> checkUpdateConfig("update", spec.updateConfig()),
         () -> checkUpdateConfig("rollback", spec.rollbackConfig()),
         () -> UpdateDeadline.validate(spec),
-        () -> DataPolicy.validate(spec), // when a task may leave its volumes' node
+        () -> DataPolicy.validate(spec), // when a task may start without its volumes
         () -> DataHosts.validate(spec), // which hosts have existing volume data
-        () -> DockerSocketLabels.validate(spec),
+        () -> DockerSocketLabels.validate(spec), // which API a mounted docker.sock reaches
         () -> checkEndpoint(spec.endpointSpec()),
-        () -> PublishLabels.check(spec),
+        () -> PublishLabels.check(spec), // the host addresses of published ports
         () -> checkJob(spec),
         () -> Autoscaling.validate(spec),
-        () -> ImageTracking.validate(spec));
+        () -> ImageTracking.validate(spec)); // updates when the tag gets a new image
   }
 
   static Optional<SpecFault> checkName(@Nullable String given) {

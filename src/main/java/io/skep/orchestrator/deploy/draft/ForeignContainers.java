@@ -21,7 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds containers and programs outside the swarm that use a service's storage or ports. */
+/**
+ * Checks a planned deployment for containers and programs outside the swarm that use a service's
+ * storage (volumes and host paths) or ports. Each step changes one service {@code from} one version
+ * {@code to} another. A node's inventory is its report of its volumes, containers and open ports.
+ */
 record ForeignContainers(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   /** Returns the fixed ports that the step starts publishing. */
@@ -50,6 +54,7 @@ record ForeignContainers(
       ServiceSpec spec = checks.spec(step);
       Set<NodeId> eligible = nodes.eligible(spec);
       for (Storage storage : Storage.addedBy(step)) {
+        // mayLeaveData: a label lets its tasks start anywhere, regardless of their data
         if (storage.writable() && !VolumeChecks.mayLeaveData(spec)) {
           others.stream()
               .filter(each -> eligible.contains(each.node()) || isRemote(each.node(), storage))
@@ -60,9 +65,7 @@ record ForeignContainers(
     }
   }
 
-  /**
-   * Whether the container is a task of a changed service; see {@link SecondWriterCheck} for those.
-   */
+  /** Whether it is a task of a changed service, which {@link SecondWriterCheck} covers instead. */
   private boolean isTask(FoundContainer container) {
     return container.project().isEmpty()
         && checks.createAndUpdateSteps().stream()
@@ -72,7 +75,7 @@ record ForeignContainers(
   private boolean isRemote(NodeId node, Storage storage) {
     return Objects.requireNonNull(nodes.inventories().byNode().get(node))
         .volume(storage.source())
-        .filter(volume -> volume.remote())
+        .filter(volume -> volume.remote()) // on network storage, so all nodes reach it
         .isPresent();
   }
 
@@ -104,12 +107,12 @@ record ForeignContainers(
     }
   }
 
-  /** Reports a port in use. The routing mesh binds all nodes, but one free node is enough. */
+  /** Reports a port in use. One held by a program is only a warning while a node has it free. */
   private void checkPort(
       ServiceStep step, PortConfig port, Set<NodeId> eligible, List<NodeContainer> others) {
     PublishScope scope = PublishLabels.of(checks.spec(step).labels()).scope(port);
     Set<NodeId> needed = new TreeSet<>(nodes.inventories().byNode().keySet());
-    if (PublishMode.HOST.is(port.publishMode())) {
+    if (PublishMode.HOST.is(port.publishMode())) { // otherwise the routing mesh binds on all nodes
       needed.retainAll(eligible);
     }
     List<NodeContainer> holders =
@@ -150,7 +153,7 @@ record ForeignContainers(
 
   private String describe(NodeContainer each) {
     String project = each.container().project();
-    return (checks.mayNameContainers()
+    return (checks.mayNameContainers() // whether the user may see their names
             ? "the container "
                 + each.container().name()
                 + (project.isEmpty() ? "" : " of the Compose project " + project)

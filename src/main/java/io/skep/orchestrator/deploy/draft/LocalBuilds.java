@@ -17,12 +17,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The images that nodes have locally under the name of one service's image. A worker's image is
- * never sent to a node that does not already have it, because a worker must not be able to choose
- * what the other nodes run.
- *
- * @param facts what the nodes have reported about their images
- * @param eligibleNodes the nodes on which the service may run, and that are not drained
+ * The images that nodes have locally under the name of one service's image, as their reports
+ * ({@code facts}) show. A worker's image is never sent to a node that does not already have it,
+ * because a worker must not be able to choose what the other nodes run. "Eligible" nodes may run
+ * the service, and are not drained.
  */
 record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> eligibleNodes) {
   /** An image, and a node that has it. */
@@ -60,7 +58,6 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
                                 && !differsOnSomeNode(first)));
   }
 
-  /** Whether an eligible node has a different image under this name. */
   boolean differsOnSomeNode(Build build) {
     return buildsOn(eligibleNodes.stream())
         .anyMatch(other -> !other.image().id().equals(build.image().id()));
@@ -88,7 +85,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
         .toList();
   }
 
-  /** Whether another manager has an image of this name that was never deployed (and so kept). */
+  /** Whether another manager has an image of this name that it does not keep for a deployment. */
   boolean hasCompetingBuild(Build build) {
     return buildsOn(managers())
         .map(Build::image)
@@ -131,10 +128,10 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
   }
 
   /**
-   * Whether the build predates the pinned (deployed by ID) image, and only seems newest because the
-   * manager that built the pinned one has lost it. While a manager does not respond, the time at
-   * which nodes got the pinned image counts too, because a cached or reproducible build has an
-   * earlier date.
+   * Whether the build predates the pinned image (the deployed one, which the service names by ID),
+   * and only seems newest because the manager that built the pinned image has lost it. While a
+   * manager does not respond, the time at which nodes got the pinned image counts too, because a
+   * cached or reproducible build has an earlier date.
    */
   boolean predates(Build build, PinnedImage pinned) {
     boolean isManagerSilent = managers().anyMatch(node -> !facts.imagesByNode().containsKey(node));

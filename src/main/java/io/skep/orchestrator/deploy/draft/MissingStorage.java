@@ -9,7 +9,9 @@ import java.util.TreeSet;
 
 /**
  * Checks a planned deployment for volumes and host paths ({@link Storage}) that a service starts
- * mounting, but that the nodes lack. A node's inventory is its report of what it has.
+ * mounting, but that the nodes lack. A node's inventory is its report of what it has. The "origin"
+ * is the Compose project on the client. {@code mayLeaveData} means that a label lets the service's
+ * tasks start on any node, regardless of their data; {@code local} storage is on one node's disk.
  */
 record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   void check() {
@@ -104,7 +106,9 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
                                 || other.source().equals("/"))));
   }
 
-  /** Refuses an empty volume if Compose has the data in the volume {@code other}. */
+  /**
+   * Refuses a new, empty volume if the Compose project has the data in the volume {@code other}.
+   */
   private void checkOtherProject(ServiceStep step, Storage storage, String other) {
     String project = checks.origin().name();
     List<NodeId> nodesWith =

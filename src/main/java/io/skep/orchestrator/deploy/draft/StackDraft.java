@@ -60,7 +60,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans a deployment (a "draft") by comparing a stack's files with the swarm. Single-use. */
+/**
+ * Plans a deployment (a "draft") by comparing a stack's files with the swarm. Each service gets a
+ * step {@code from} its current version {@code to} a new one. Problems refuse the deployment;
+ * warnings do not. Single-use.
+ */
 public final class StackDraft {
   private static final String ORPHAN_WARNING =
       " is not in the files, and stays; --prune removes it";
@@ -115,6 +119,7 @@ public final class StackDraft {
           .forEach(this::visit);
       new TreeMap<>(view.serviceNames()).forEach(this::planOrphan);
     }
+    // A step that changes nothing becomes KEEP, but jobs run again if any service changes.
     boolean changesServices = steps.values().stream().anyMatch(step -> !isNoOp(step));
     List<ServiceStep> services =
         steps.values().stream()
@@ -139,6 +144,7 @@ public final class StackDraft {
       declared.warnOfOrphans(stack);
     }
     if (problems.isEmpty()) {
+      // writes to another service's storage
       new SecondWriterCheck(services, warnings, problems).check(view, stack.name());
     }
     StackChanges changes =
@@ -209,7 +215,7 @@ public final class StackDraft {
     }
   }
 
-  /** Whether the stack is from Compose files, and no service still has the rules of Skep 0.4.0. */
+  /** Whether all services are from Compose files, converted by the rules of Skep 0.5.0 or later. */
   private boolean hasCurrentComposeRules() {
     return stack.services().stream()
         .allMatch(
@@ -278,7 +284,7 @@ public final class StackDraft {
                         service.name(),
                         Action.CREATE,
                         null,
-                        new Version(spec, auth, 0),
+                        new Version(spec, auth, 0), // 0: no revision yet
                         service.dependencies(),
                         null)
                     : new ServiceStep(
@@ -302,8 +308,8 @@ public final class StackDraft {
   }
 
   /**
-   * Returns the spec that Skep 0.4.0 derives from the file if that keeps the service's tasks, and
-   * otherwise this release's spec, so that upgrading Skep does not update services.
+   * Returns the spec that Skep 0.4.0 derives from the file (the "legacy" spec) if that keeps the
+   * service's tasks, and otherwise this release's spec, so that upgrading Skep updates no services.
    */
   private ServiceSpec declaredSpec(
       StackService service, @Nullable ServiceId id, @Nullable Service current) {
@@ -365,10 +371,11 @@ public final class StackDraft {
     long forceUpdate =
         isSame && !isForced
             ? task.forceUpdate()
+            // present if a rollback has left it idle
             : ExitedServices.forceUpdateCounter(view, id, task, dependencyChanged)
                 .orElse(task.forceUpdate() + (isForced ? 1 : 0));
-    // As in Compose, an unchanged container is restarted, not replaced. Otherwise carry over the
-    // label of earlier restarts, which the files do not have.
+    // As in Compose, an unchanged container is restarted, not replaced; the label marks that.
+    // Otherwise carry over the label of earlier restarts, which the files do not have.
     Optional<String> restartLabel =
         isForced
                 && !isRetry
@@ -394,6 +401,7 @@ public final class StackDraft {
   static Version currentVersion(SwarmView view, ServiceId id) {
     Service service = view.service(id).orElseThrow().value();
     return new Version(
+        // how its tasks ended, if all have
         service.spec(), service.registryAuth(), service.revision(), ExitedServices.of(view, id));
   }
 
@@ -422,7 +430,6 @@ public final class StackDraft {
     }
   }
 
-  /** Whether the warning is about a service that is in the stack but not in its files. */
   static boolean isOrphanWarning(String warning) {
     return warning.endsWith(ORPHAN_WARNING);
   }
@@ -456,7 +463,7 @@ public final class StackDraft {
 
   /** Whether a Compose service has failed or was stopped, and no restart policy will start it. */
   private boolean isDown(ServiceId id, Service service) {
-    if (service.runsNoTasks()) {
+    if (service.runsNoTasks()) { // stopped, or left idle by a rollback
       return service.hasUpdateMessage(UpdateStatus.FAILED_BEFORE_ROLLBACK);
     }
     List<Task> tasks =
@@ -466,6 +473,7 @@ public final class StackDraft {
         && !tasks.isEmpty()
         && (tasks.stream().anyMatch(task -> task.status().wasStoppedByUser())
             || tasks.stream()
+                // wanted: its desired state is running
                 .noneMatch(task -> task.isWanted() || task.state() == TaskState.COMPLETE));
   }
 
