@@ -25,7 +25,7 @@ public record HistoryVisibility(String subject, Rights rights) {
   /** Whether the client may see the history of at least one possible object. */
   public boolean canSeeAnyObject() {
     return Stream.concat(OBJECT_KINDS.stream(), Stream.of(Kind.HISTORY))
-        .anyMatch(kind -> rights.allowsSome(new Action(Verb.READ, kind)));
+        .anyMatch(kind -> rights.allowsOnSome(new Action(Verb.READ, kind)));
   }
 
   /** All checks end up here. A topic is an event's object kind, labels and owner. */

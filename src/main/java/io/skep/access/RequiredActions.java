@@ -49,13 +49,13 @@ public final class RequiredActions {
     mountedImages(task)
         .filter(name -> old == null || mountedImages(old.taskTemplate()).noneMatch(name::equals))
         .forEach(name -> actions.addAll(ImageNames.actionsToUse(name, old)));
-    AnonymousVolumes.adopted(spec.labels()).stream()
-        .filter(each -> old == null || !AnonymousVolumes.adopted(old.labels()).contains(each))
+    AnonymousVolumes.listedInLabel(spec.labels()).stream()
+        .filter(each -> old == null || !AnonymousVolumes.listedInLabel(old.labels()).contains(each))
         .forEach(each -> actions.add(use(Kind.VOLUME, Map.of("name", each.volume()))));
     // A service that retains anonymous volumes inherits those of a removed one of the same name.
-    if (AnonymousVolumes.areKept(spec.labels())
+    if (AnonymousVolumes.areRetained(spec.labels())
         && (old == null
-            || !AnonymousVolumes.areKept(old.labels())
+            || !AnonymousVolumes.areRetained(old.labels())
             || !old.label(StackSpec.NAMESPACE).equals(spec.label(StackSpec.NAMESPACE)))) {
       references
           .othersVolumesInherited(spec)

@@ -26,7 +26,7 @@ public record Rights(List<Rule> rules) {
   }
 
   /** Whether the action is allowed on at least one possible object. */
-  public boolean allowsSome(Action action) {
+  public boolean allowsOnSome(Action action) {
     return rules.stream().anyMatch(rule -> rule.overlaps(action));
   }
 }

@@ -164,7 +164,8 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
         .onMessage(AgentEvent.TermStored.class, written -> applyAll(fence.onTermStored(written)))
         .onMessage(AgentMessage.Networks.class, this::onNetworks)
         .onMessage(
-            AgentEvent.NetworksApplied.class, it -> run(() -> session.networksApplied(it.state())))
+            AgentEvent.NetworksApplied.class,
+            it -> run(() -> session.notifyNetworksApplied(it.state())))
         .onMessage(AgentMessage.Ask.class, it -> run(() -> requestRouter.handle(it)))
         .onMessage(ReportsStored.class, this::onReportsStored)
         .onMessage(AgentEvent.TaskReported.class, this::onReported)
@@ -204,7 +205,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
     }
     getContext().watchWith(dispatcher, new AgentEvent.DispatcherGone(dispatcher));
     fence.reset();
-    conditions.setLeaderCondition(fence.condition());
+    conditions.setOutdatedLeader(fence.condition());
     session.connect(dispatcher);
     networks.setLeaderConnected(false);
     conditions.checkHost(); // The last session may have ended because the host's address changed.
@@ -245,7 +246,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
 
   private Behavior<AgentMessage> applyAll(List<Assignments> accepted) {
     fence.takeNetworkUpdates().forEach(networks::update);
-    conditions.setLeaderCondition(fence.condition());
+    conditions.setOutdatedLeader(fence.condition());
     accepted.forEach(this::apply);
     return this;
   }
@@ -303,7 +304,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
   }
 
   private Behavior<AgentMessage> onStop(Stop message) {
-    session.notifyStopping();
+    session.notifyRestarting();
     message.replyTo().tell(Done.getInstance());
     return Behaviors.stopped();
   }
@@ -313,7 +314,7 @@ public final class Agent extends AbstractBehavior<AgentMessage> {
       return this;
     }
     CompletableFuture<Done> unmounted =
-        calls.runWithoutLimits(
+        calls.runWithoutTimeout(
             () -> {
               volumes.unmountAll();
               return Done.getInstance();

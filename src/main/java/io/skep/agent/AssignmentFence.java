@@ -44,7 +44,7 @@ final class AssignmentFence {
 
   private long writtenTerm;
   private long lastRejectedTerm = -1;
-  private boolean writing;
+  private boolean isWritingTerm;
   private AcceptedLogPosition position = AcceptedLogPosition.NONE;
   private AcceptedLogPosition storedPosition = AcceptedLogPosition.NONE;
   private boolean isFirstOfSession = true; // until assignments with a valid term arrive
@@ -76,7 +76,7 @@ final class AssignmentFence {
       AcceptedLogPosition current = position;
       storedPosition = current;
       var _ =
-          calls.runWithoutLimits(
+          calls.runWithoutTimeout(
               () -> {
                 store.writeLogPosition(current);
                 return current;
@@ -140,10 +140,10 @@ final class AssignmentFence {
   }
 
   private void storeTerm(long newTerm) {
-    if (!writing) {
-      writing = true;
+    if (!isWritingTerm) {
+      isWritingTerm = true;
       context.pipeToSelf(
-          calls.runWithoutLimits(
+          calls.runWithoutTimeout(
               () -> {
                 store.writeTerm(newTerm);
                 return newTerm;
@@ -154,7 +154,7 @@ final class AssignmentFence {
 
   /** Handles the completed write of a term, and returns the assignments that waited for it. */
   List<Assignments> onTermStored(AgentEvent.TermStored message) {
-    writing = false;
+    isWritingTerm = false;
     writtenTerm = message.term();
     List<Assignments> all = List.copyOf(pending);
     pending.clear();

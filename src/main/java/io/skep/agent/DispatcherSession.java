@@ -75,7 +75,7 @@ final class DispatcherSession {
     connect(null);
   }
 
-  void notifyStopping() {
+  void notifyRestarting() {
     ActorRef<DispatcherMessage> target = dispatcher;
     if (target != null && !leaving) {
       target.tell(new DispatcherMessage.Stopping(node));
@@ -140,7 +140,7 @@ final class DispatcherSession {
     return !leaving;
   }
 
-  void networksApplied(ContainerNetworks.AppliedState state) {
+  void notifyNetworksApplied(ContainerNetworks.AppliedState state) {
     ActorRef<DispatcherMessage> target = dispatcher;
     if (target != null) {
       target.tell(

@@ -40,10 +40,10 @@ record LeaderRequestRouter(
           case AgentQuestion.KeepImage request -> steps.awaitedImages().answer(request);
           case AgentQuestion.MountVolume request -> mount(request);
           case AgentQuestion.UnmountVolume request ->
-              calls.runWithoutLimits(() -> parts.volumes().unmount(request, parts.node()));
+              calls.runWithoutTimeout(() -> parts.volumes().unmount(request, parts.node()));
           case AgentQuestion.ReadUsage request ->
-              calls.runWithoutLimits(() -> parts.usageSampler().answer(request));
-          case AgentQuestion.ReadLoad _ -> calls.runWithoutLimits(parts.hostCheck()::measureLoad);
+              calls.runWithoutTimeout(() -> parts.usageSampler().usageReport(request));
+          case AgentQuestion.ReadLoad _ -> calls.runWithoutTimeout(parts.hostCheck()::measureLoad);
           case AgentQuestion.ReadInventory request ->
               steps.queryInventory(request.query(), parts.node());
           case AgentQuestion.CheckVolumes request when moves != null ->
@@ -51,13 +51,13 @@ record LeaderRequestRouter(
                   .protectFromPrune(request.volumes())
                   .thenCompose(_ -> steps.checkVolumes(request));
           // Deletes the data for a return to Docker Swarm.
-          case AgentQuestion.FinishMigration _ -> calls.runWithoutLimits(this::finishMigration);
+          case AgentQuestion.FinishMigration _ -> calls.runWithoutTimeout(this::finishMigration);
           case AgentQuestion.ChangeContainer request -> steps.changeContainer(request);
           case AgentQuestion.Transfer request -> parts.transfers().answer(request);
           case AgentQuestion.CancelTransfer request ->
-              calls.runWithoutLimits(() -> parts.transfers().cancel(request));
+              calls.runWithoutTimeout(() -> parts.transfers().cancel(request));
           case null, default ->
-              calls.runWithoutLimits(() -> parts.networks().answer(message.question()));
+              calls.runWithoutTimeout(() -> parts.networks().answer(message.question()));
         };
     var _ =
         response
@@ -81,7 +81,7 @@ record LeaderRequestRouter(
   }
 
   private CompletableFuture<AgentAnswer> mount(AgentQuestion.MountVolume request) {
-    return calls.runWithoutLimits(
+    return calls.runWithoutTimeout(
         () -> {
           AgentAnswer answer = parts.volumes().mount(request);
           // Wake the tasks that wait for this volume.

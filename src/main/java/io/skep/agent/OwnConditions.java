@@ -23,7 +23,7 @@ final class OwnConditions {
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   private final ActorContext<AgentMessage> context;
-  private final EngineCalls calls;
+  private final EngineCalls blockingCalls;
   private final HostCheck hostCheck;
 
   private Optional<NodeCondition> engineCondition = Optional.empty();
@@ -33,9 +33,10 @@ final class OwnConditions {
   private boolean isChecking;
   private boolean isPastEngineGrace;
 
-  OwnConditions(ActorContext<AgentMessage> context, EngineCalls calls, HostCheck hostCheck) {
+  OwnConditions(
+      ActorContext<AgentMessage> context, EngineCalls blockingCalls, HostCheck hostCheck) {
     this.context = context;
-    this.calls = calls;
+    this.blockingCalls = blockingCalls;
     this.hostCheck = hostCheck;
   }
 
@@ -49,7 +50,7 @@ final class OwnConditions {
       isChecking = true;
       List<NodeCondition> previous = hostConditions;
       context.pipeToSelf(
-          calls.runWithoutLimits(hostCheck::findConditions),
+          blockingCalls.runWithoutTimeout(hostCheck::findConditions),
           (found, failure) -> {
             if (failure != null) {
               LOG.debug("the check of this host has failed", failure);
@@ -71,7 +72,7 @@ final class OwnConditions {
     recompute();
   }
 
-  void setLeaderCondition(Optional<NodeCondition> found) {
+  void setOutdatedLeader(Optional<NodeCondition> found) {
     if (!found.equals(leaderCondition)) {
       leaderCondition = found;
       hostCheck.onLeaderRejected(found);

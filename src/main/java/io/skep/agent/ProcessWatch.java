@@ -73,7 +73,7 @@ final class ProcessWatch {
       ActorRef<AgentMessage> agent) {
     ProcessWatch watch = new ProcessWatch(new ContainerProcesses(), networks::setTaskProcesses);
     var _ =
-        calls.runWithoutLimits(
+        calls.runWithoutTimeout(
             () -> {
               while (true) {
                 Thread.sleep(POLL_INTERVAL);

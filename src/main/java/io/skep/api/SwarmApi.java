@@ -74,7 +74,7 @@ public final class SwarmApi {
         swarm.build(),
         (method, handler) ->
             switch (method) {
-              case "GET" -> LimitedReads.filteredRead(gate, handler);
+              case "GET" -> LimitedReads.localIfRestricted(gate, handler);
               case "POST" ->
                   missingNetworks.withExplanation(
                       digests.withPinnedImage(asWrite(gate, idempotency, handler)));

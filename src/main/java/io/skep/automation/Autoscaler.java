@@ -92,7 +92,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
       ServiceState state = each.getValue();
       Service service = view.service(each.getKey()).map(entry -> entry.value()).orElse(null);
       if (service != null && appliesTo(service.spec())) {
-        steps.addAll(applyChanges(state, service));
+        steps.addAll(onServiceChange(state, service));
         steps.addAll(check(view, each.getKey(), state, service));
       } else {
         steps.addAll(cancel(state));
@@ -115,7 +115,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
   }
 
   /** Restarts the cooldown if the service changed or is being updated; ignores canary tasks. */
-  private List<LoopStep<LoadRequest>> applyChanges(ServiceState state, Service service) {
+  private List<LoopStep<LoadRequest>> onServiceChange(ServiceState state, Service service) {
     if (!state.scaled
         && service.withoutCanaries().hasNoOpenUpdate()
         && service.spec().equals(state.spec)) {
@@ -151,7 +151,7 @@ public final class Autoscaler implements ControlLoop<LoadRequest, Load> {
       state.problems.clear();
       return List.of();
     }
-    List<LoopStep<LoadRequest>> pauseReport = state.problems.checkPausedUpdate(service);
+    List<LoopStep<LoadRequest>> pauseReport = state.problems.reportPausedUpdate(service);
     if (state.executing != null
         || !service.withoutCanaries().hasNoOpenUpdate()
         || time.compareTo(state.nextCheck) < 0) {

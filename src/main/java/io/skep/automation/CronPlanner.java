@@ -52,8 +52,11 @@ public final class CronPlanner implements Planner<ServiceId> {
   public static Optional<Instant> nextRun(Service service, Instant now) {
     return Optional.ofNullable(service.automation().servedUntil())
         .filter(_ -> !service.isStopped())
-        .map(served -> Schedule.isClockCorrection(served, now) ? now.minus(LOOK_BACK) : served)
-        .flatMap(served -> service.schedule().flatMap(schedule -> schedule.nextAfter(served)));
+        .map(
+            servedUntil ->
+                Schedule.isClockCorrection(servedUntil, now) ? now.minus(LOOK_BACK) : servedUntil)
+        .flatMap(
+            servedUntil -> service.schedule().flatMap(schedule -> schedule.nextAfter(servedUntil)));
   }
 
   @Override

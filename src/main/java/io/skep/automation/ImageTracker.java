@@ -127,7 +127,7 @@ public final class ImageTracker implements ControlLoop<DigestRequest, DigestResp
       DigestLookups.Key key = state.key;
       if (key != null) {
         used.add(key);
-        steps.addAll(state.problems.checkPausedUpdate(service));
+        steps.addAll(state.problems.reportPausedUpdate(service));
         if (isDue(state) && service.hasNoOpenUpdate() && !service.isStopped()) {
           lookups
               .result(key)

@@ -50,7 +50,7 @@ final class ProblemTracker {
   }
 
   /** Raises a problem while the service's update is paused, and clears it afterwards. */
-  <Q> List<LoopStep<Q>> checkPausedUpdate(Service latest) {
+  <Q> List<LoopStep<Q>> reportPausedUpdate(Service latest) {
     if (latest.hasPausedUpdate() && !latest.hasNoOpenUpdate()) {
       return raise(PAUSED);
     }

@@ -133,8 +133,8 @@ public record Rebalancing(
       if (!budget.shouldContinue().getAsBoolean()) {
         return Optional.empty();
       }
-      SwarmView end = outcome.finalView();
-      Map<Long, NodeId> after = nodesBySlot(end, id);
+      SwarmView finalView = outcome.finalView();
+      Map<Long, NodeId> after = nodesBySlot(finalView, id);
       List<Move> moves =
           slots.stream()
               .map(
@@ -152,7 +152,7 @@ public record Rebalancing(
               .filter(move -> !move.from().equals(move.to()))
               .toList();
       if (moves.size() == slots.size()) {
-        return TaskCounts.ORDER.compare(unevenness(end, id), unevenness(view, id)) < 0
+        return TaskCounts.ORDER.compare(unevenness(finalView, id), unevenness(view, id)) < 0
             ? Optional.of(
                 new Rebalancing(
                     spec,
@@ -160,7 +160,7 @@ public record Rebalancing(
                             view, id, Automatic.Kind.REBALANCE, spec, "rebalancing")
                         .command(),
                     moves,
-                    end))
+                    finalView))
             : Optional.empty();
       }
       slots = moves.stream().map(Move::slot).toList();

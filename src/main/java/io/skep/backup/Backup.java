@@ -168,8 +168,8 @@ final class Backup implements RestoreSource {
   }
 
   @Override
-  public NodeKeys createKeys(Path restored, SecureRandom random) throws IOException {
-    NodeKeys keys = NodeKeys.createEmpty(restored);
+  public NodeKeys createKeys(Path restoredDir, SecureRandom random) throws IOException {
+    NodeKeys keys = NodeKeys.createEmpty(restoredDir);
     try {
       keys.installShared(header.keys());
     } catch (IllegalArgumentException e) {

@@ -142,7 +142,7 @@ final class RestoreEvents {
           persistenceId,
           volumeDecider,
           volume,
-          new VolumeCommand.DetachFromSuspects(Volumes.possiblyAttachedHosts(past.view(), volume)));
+          new VolumeCommand.DetachFromHosts(Volumes.possiblyAttachedHosts(past.view(), volume)));
     }
   }
 

@@ -82,7 +82,7 @@ public record StoredSwarm(Path swarmDir, SwarmState state, NodeKeys keys) implem
 
   @Override
   public List<String> failedTaskOutput() throws IOException {
-    return new OutputFiles(swarmDir, keys.vaultCipher()).export();
+    return new OutputFiles(swarmDir, keys.secretCipher()).export();
   }
 
   @Override

@@ -189,7 +189,7 @@ public final class SwarmRestore {
     RestoreEvents restoreEvents = new RestoreEvents(past, commands, request.takeOver());
     List<String> stopped = List.of();
     if (!request.takeOver()) {
-      restoreEvents.replaceCa(keys.vaultCipher(), ca, source.hasOldKeys());
+      restoreEvents.replaceCa(keys.secretCipher(), ca, source.hasOldKeys());
       stopped = restoreEvents.stopWebhooks();
     }
     restoreEvents.cancelDeployments();
@@ -213,7 +213,7 @@ public final class SwarmRestore {
       target.add(commands.events());
       target.complete();
     }
-    new OutputFiles(folder, keys.vaultCipher())
+    new OutputFiles(folder, keys.secretCipher())
         .restore(
             source.failedTaskOutput(),
             past.view(),
@@ -305,7 +305,7 @@ public final class SwarmRestore {
     }
     return RootCa.of(
         String.valueOf(past.cluster().tlsInfo().trustRoot()),
-        keys.vaultCipher().decrypt(key),
+        keys.secretCipher().decrypt(key),
         meta.time());
   }
 

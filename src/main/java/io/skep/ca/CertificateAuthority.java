@@ -77,7 +77,7 @@ public final class CertificateAuthority {
     return new CertificateAuthority(certificate, key, intermediates, new SecureRandom());
   }
 
-  public String certificate() {
+  public String certificatePem() {
     return Pem.of(certificate);
   }
 

@@ -44,7 +44,7 @@ public final class Credentials {
   private final LiveKeyManager keys = new LiveKeyManager(this::currentState, this::byAlias);
   private final Set<NodeId> blockedNodes = ConcurrentHashMap.newKeySet();
 
-  private volatile CredentialVersions states;
+  private volatile CredentialVersions versions;
   private volatile Roster roster = Roster.UNKNOWN; // the managers and the removed nodes
 
   /** The current credentials and the previous ones, which handshakes in progress may still use. */
@@ -53,7 +53,7 @@ public final class Credentials {
 
   private Credentials(KeyStoreFile keyStore, CredentialState credentialState) {
     this.keyStore = keyStore;
-    this.states = new CredentialVersions(credentialState, null, 0);
+    this.versions = new CredentialVersions(credentialState, null, 0);
   }
 
   /** Throws {@link PkiException} if the key store is locked, or has no matching key pair. */
@@ -82,7 +82,7 @@ public final class Credentials {
    * {@link PkiException} and changes nothing if they are inconsistent or belong to another node.
    */
   public synchronized void replace(NodeCertificate next) {
-    CredentialVersions before = states;
+    CredentialVersions before = versions;
     CredentialState credentialState = new CredentialState(next, before.revision() + 1);
     Identity oldIdentity = before.current().identity();
     Identity newIdentity = credentialState.identity();
@@ -92,7 +92,7 @@ public final class Credentials {
           "certificate of node " + newIdentity.node() + " (expected: " + oldIdentity.node() + ")");
     }
     store(next);
-    states = new CredentialVersions(credentialState, before.current(), before.revision() + 1);
+    versions = new CredentialVersions(credentialState, before.current(), before.revision() + 1);
     listeners.forEach(Runnable::run);
   }
 
@@ -151,7 +151,7 @@ public final class Credentials {
 
   /** The number of replacements so far. */
   public long revision() {
-    return states.revision();
+    return versions.revision();
   }
 
   public Instant notBefore() {
@@ -225,11 +225,11 @@ public final class Credentials {
   }
 
   private CredentialState currentState() {
-    return states.current();
+    return versions.current();
   }
 
   private @Nullable CredentialState byAlias(String alias) {
-    CredentialVersions snapshot = states;
+    CredentialVersions snapshot = versions;
     if (snapshot.current().alias().equals(alias)) {
       return snapshot.current();
     }

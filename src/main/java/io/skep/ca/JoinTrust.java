@@ -19,7 +19,7 @@ public final class JoinTrust {
   }
 
   /** Accepts managers whose certificate leads to one of these roots (PEM). */
-  public static SSLContext managersOf(String roots) {
+  public static SSLContext managersSignedBy(String roots) {
     return Credentials.context(null, new TrustManagersOnly(Pem.certificates(roots)));
   }
 

@@ -28,9 +28,9 @@ final class Acknowledgements {
   interface AckWriter extends Function<Acknowledge, CompletableFuture<CommandResult>> {}
 
   /** Unwritten acknowledgements: first and highest log index, their count, and when they began. */
-  private record Batch(long first, long highest, int count, long sinceNanos, AckWriter write) {
-    Batch add(long index, AckWriter latest) {
-      return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latest);
+  private record Batch(long first, long highest, int count, long sinceNanos, AckWriter writer) {
+    Batch add(long index, AckWriter latestWriter) {
+      return new Batch(first, Math.max(highest, index), count + 1, sinceNanos, latestWriter);
     }
   }
 
@@ -47,16 +47,16 @@ final class Acknowledgements {
 
   /** Returns the highest index that was received and not written yet; 0 if there is none. */
   synchronized long highestUnwritten(SubscriptionId id) {
-    Batch latest = batches.get(id);
-    return latest == null ? 0 : latest.highest();
+    Batch batch = batches.get(id);
+    return batch == null ? 0 : batch.highest();
   }
 
   /** Writes the acknowledgement now if it asks for that, otherwise later with a batch. */
   CompletableFuture<CommandResult> acknowledge(
-      SubscriptionId id, Acknowledge acknowledge, AckWriter write) {
-    if (acknowledge.atOnce()) {
+      SubscriptionId id, Acknowledge acknowledge, AckWriter writer) {
+    if (acknowledge.unbatched()) {
       long highest = Math.max(acknowledge.index(), highestUnwritten(id));
-      return highest == 0 ? noChange() : flush(id, highest, write);
+      return highest == 0 ? noChange() : flush(id, highest, writer);
     }
     synchronized (this) {
       long index = acknowledge.index();
@@ -64,8 +64,8 @@ final class Acknowledgements {
       batches.put(
           id,
           before == null
-              ? new Batch(index, index, 1, System.nanoTime(), write)
-              : before.add(index, write));
+              ? new Batch(index, index, 1, System.nanoTime(), writer)
+              : before.add(index, writer));
       scheduleFlush();
     }
     return noChange();
@@ -92,7 +92,7 @@ final class Acknowledgements {
     }
     due.forEach(
         (id, each) -> {
-          var _ = flush(id, each.highest(), each.write());
+          var _ = flush(id, each.highest(), each.writer());
         });
   }
 
@@ -103,8 +103,8 @@ final class Acknowledgements {
   }
 
   /** Writes the index, and drops it from the batch only once the write has finished. */
-  private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, AckWriter write) {
-    return write
+  private CompletableFuture<CommandResult> flush(SubscriptionId id, long index, AckWriter writer) {
+    return writer
         .apply(new Acknowledge(index, true))
         .whenComplete((result, failure) -> discardUpTo(id, index));
   }
@@ -112,9 +112,9 @@ final class Acknowledgements {
   private synchronized void discardUpTo(SubscriptionId id, long upTo) {
     batches.computeIfPresent(
         id,
-        (key, latest) ->
-            latest.highest() <= upTo
+        (key, batch) ->
+            batch.highest() <= upTo
                 ? null
-                : new Batch(upTo, latest.highest(), 1, System.nanoTime(), latest.write()));
+                : new Batch(upTo, batch.highest(), 1, System.nanoTime(), batch.writer()));
   }
 }

@@ -159,7 +159,7 @@ public final class AddressReservations {
   /** The networks in which the task needs an address of its own, in the order of its spec. */
   private static List<NetworkId> networks(SwarmView view, Task task) {
     ServiceSpec service =
-        view.service(OneOffNames.originService(task.serviceId()))
+        view.service(OneOffNames.realServiceId(task.serviceId()))
             .map(entry -> entry.value().spec())
             .orElse(null);
     return service == null

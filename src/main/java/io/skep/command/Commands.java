@@ -60,7 +60,7 @@ public interface Commands {
 
   /**
    * Sends a command to a subscription to events. A subscriber's acknowledgement returns immediately
-   * and is stored later in a batch, unless it sets {@code atOnce}.
+   * and is stored later in a batch, unless it sets {@code unbatched}.
    */
   CompletionStage<CommandResult> subscription(
       SubscriptionId id, SubscriptionCommand command, Meta meta);

@@ -131,29 +131,29 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
         .build();
   }
 
-  private Behavior<Message> route(RoutedCommand route) {
-    String key = route.kind().persistenceId(route.id());
-    ActiveEntity entity = entities.computeIfAbsent(key, missing -> start(missing, route));
+  private Behavior<Message> route(RoutedCommand routed) {
+    String key = routed.kind().persistenceId(routed.id());
+    ActiveEntity entity = entities.computeIfAbsent(key, missing -> start(missing, routed));
     entity.usedSinceSweep = true;
     if (entity.inFlight.size() + entity.queued.size() >= maxPending) {
-      route
+      routed
           .answer()
           .complete(
               new CommandResult.Unavailable(
                   key + ": " + maxPending + " commands are under way already"));
     } else if (entity.stopping) {
-      entity.queued.add(route);
+      entity.queued.add(routed);
     } else {
-      forward(entity, route);
+      forward(entity, routed);
     }
     return this;
   }
 
   @SuppressWarnings("unchecked") // the kind determines both the command type and the behavior
-  private ActiveEntity start(String key, RoutedCommand route) {
+  private ActiveEntity start(String key, RoutedCommand routed) {
     Behavior<EntityMessage<Object>> behavior =
         (Behavior<EntityMessage<Object>>)
-            EntityActors.behavior(route.kind(), route.id(), initialStates);
+            EntityActors.behavior(routed.kind(), routed.id(), initialStates);
     creationFastPath.onActorStarting(key);
     ActorRef<EntityMessage<Object>> actor =
         getContext().spawnAnonymous(behavior, DispatcherSelector.sameAsParent());
@@ -163,20 +163,20 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
     return entity;
   }
 
-  private void forward(ActiveEntity entity, RoutedCommand route) {
+  private void forward(ActiveEntity entity, RoutedCommand routed) {
     long number = ++lastNumber;
     idle.remove(entity);
-    entity.inFlight.put(number, route);
+    entity.inFlight.put(number, routed);
     byCommandNumber.put(number, entity);
-    entity.actor.tell(new Envelope<>(number, route.command(), route.meta(), replyAdapter));
+    entity.actor.tell(new Envelope<>(number, routed.command(), routed.meta(), replyAdapter));
   }
 
   private Behavior<Message> onDecided(Answered answered) {
     ActiveEntity entity = byCommandNumber.remove(answered.decided().number());
     if (entity != null) {
-      RoutedCommand route = entity.inFlight.remove(answered.decided().number());
-      if (route != null) {
-        route.answer().complete(answered.decided().outcome());
+      RoutedCommand routed = entity.inFlight.remove(answered.decided().number());
+      if (routed != null) {
+        routed.answer().complete(answered.decided().outcome());
       }
       if (entity.inFlight.isEmpty() && idle.add(entity) && idle.size() > MAX_IDLE_ENTITIES) {
         passivate(idle.getFirst());
@@ -217,7 +217,7 @@ public final class EntityRouter extends AbstractBehavior<EntityRouter.Message> {
       toResend.addAll(entity.inFlight.values());
       toResend.removeFirst().answer().complete(outcome);
     } else {
-      entity.inFlight.values().forEach(route -> route.answer().complete(outcome));
+      entity.inFlight.values().forEach(routed -> routed.answer().complete(outcome));
     }
     toResend.addAll(entity.queued);
     toResend.forEach(this::route);

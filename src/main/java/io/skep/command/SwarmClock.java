@@ -146,13 +146,13 @@ public final class SwarmClock implements InstantSource {
 
   /** Returns the current time as a clock with this offset shows it, such as that of a view. */
   public synchronized Instant instant(long targetOffset) {
-    Instant now = read();
+    Instant now = readAndDetectStep();
     return now.plusMillis(targetOffset - offset);
   }
 
   /** Returns the view shifted to the wall clock, even if no event was written since a step. */
   public synchronized SwarmView shiftToWallClock(SwarmView view) {
-    var _ = read();
+    var _ = readAndDetectStep();
     if (view.clockOffset() == offset) {
       shiftedView = null;
       return view;
@@ -173,7 +173,7 @@ public final class SwarmClock implements InstantSource {
   }
 
   private long offsetAt(Instant time) {
-    Instant now = read();
+    Instant now = readAndDetectStep();
     Step last = lastStep;
     if (last == null || monotonic() - last.at() > LATE_COMMAND_WINDOW_MILLIS) {
       return offset;
@@ -186,7 +186,7 @@ public final class SwarmClock implements InstantSource {
   }
 
   /** Returns the wall-clock time, and updates the offset if the clock was stepped. */
-  private Instant read() {
+  private Instant readAndDetectStep() {
     long before = monotonic();
     Instant now = wall.instant();
     long after = monotonic();

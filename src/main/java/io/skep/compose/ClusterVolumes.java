@@ -38,7 +38,7 @@ final class ClusterVolumes {
       VolumeSpec spec =
           new VolumeSpec(
               name,
-              declared.get("driver").required("the name of a CSI driver"),
+              declared.get("driver").requiredText("the name of a CSI driver"),
               declared.get("driver_opts").mapping(),
               project.labels(declared),
               spec(project, declared.get(KEY)));
@@ -65,7 +65,7 @@ final class ClusterVolumes {
                 new ClusterVolumeSpec.CapacityRange(
                     capacity.get("required_bytes").bytes(), capacity.get("limit_bytes").bytes())),
         spec.get("secrets").items().stream().map(each -> credential(project, each)).toList(),
-        choice(spec.get("availability"), "active", "pause", "drain"));
+        oneOfOrFirst(spec.get("availability"), "active", "pause", "drain"));
   }
 
   /** Defaults to a mounted file system, because few programs can use a raw block device. */
@@ -79,8 +79,8 @@ final class ClusterVolumes {
       block.refuse("{}");
     }
     return new AccessMode(
-        choice(mode.get("scope"), "single", "multi"),
-        choice(mode.get("sharing"), "none", "readonly", "onewriter", "all"),
+        oneOfOrFirst(mode.get("scope"), "single", "multi"),
+        oneOfOrFirst(mode.get("sharing"), "none", "readonly", "onewriter", "all"),
         isBlock
             ? null
             : new AccessMode.MountVolume(
@@ -88,7 +88,7 @@ final class ClusterVolumes {
         isBlock ? new AccessMode.BlockVolume() : null);
   }
 
-  private static String choice(Value value, String... choices) {
+  private static String oneOfOrFirst(Value value, String... choices) {
     return Objects.requireNonNullElse(value.oneOf(choices), choices[0]);
   }
 
@@ -114,10 +114,10 @@ final class ClusterVolumes {
 
   private static ClusterVolumeSpec.Credential credential(Project project, Value item) {
     String secret =
-        item.get("secret").required("a key of the top-level secrets, or a secret's name");
+        item.get("secret").requiredText("a key of the top-level secrets, or a secret's name");
     Value secrets = project.model().get("secrets");
     return new ClusterVolumeSpec.Credential(
-        item.get("key").required("the driver's name for the secret"),
+        item.get("key").requiredText("the driver's name for the secret"),
         secrets.has(secret) ? project.fullName(secrets.get(secret)) : secret);
   }
 }

@@ -63,7 +63,7 @@ public record ComposeStack(
     StackSpec spec =
         new StackSpec(
             stack,
-            LegacyConversion.addTo(
+            LegacyConversion.withLegacySpecs(
                 new Services(project, networks).read(), project, body.path("compose")),
             networks.networksToCreate(),
             SecretsAndConfigs.declared(project, "secrets", body.path("secrets")),

@@ -27,10 +27,10 @@ final class ContainerOptionLabels {
   /** Reads the keys that do not depend on other services. */
   void read(Project project, Value service) {
     if (service.get("privileged").flag()) {
-      put(ContainerOption.PRIVILEGED, service.get("privileged"), "true");
+      putUnlessEmpty(ContainerOption.PRIVILEGED, service.get("privileged"), "true");
     }
     if (service.get("oom_kill_disable").flag()) {
-      put(ContainerOption.OOM_KILL_DISABLE, service.get("oom_kill_disable"), "true");
+      putUnlessEmpty(ContainerOption.OOM_KILL_DISABLE, service.get("oom_kill_disable"), "true");
     }
     put(ContainerOption.UTS, service.get("uts"));
     put(ContainerOption.USERNS, service.get("userns_mode"));
@@ -66,7 +66,7 @@ final class ContainerOptionLabels {
             yield "";
           }
         };
-    put(ContainerOption.PULL, policy, normalized);
+    putUnlessEmpty(ContainerOption.PULL, policy, normalized);
   }
 
   /** Sets the exposed ports, which open nothing but tell proxies like Traefik where to connect. */
@@ -85,13 +85,13 @@ final class ContainerOptionLabels {
             .forEach(port -> ports.add(port + protocol));
       }
     }
-    if ((project.usesV05Rules() || !service.get("labels").isBlank())
+    if ((project.usesSkep05Rules() || !service.get("labels").isBlank())
         && service.get("network_mode").isBlank()) {
       // Also expose the targets of published ports, because the engine does not see the routing
       // mesh. Skep 0.4.0 did so only for labelled services, but some proxies are configured by env.
       for (Value port : service.get("ports").items()) {
         ports.add(
-            port.get("target").count()
+            port.get("target").nonNegative()
                 + "/"
                 + port.get("protocol").textOr("tcp").toLowerCase(Locale.ROOT));
       }
@@ -100,15 +100,15 @@ final class ContainerOptionLabels {
         || !project.deployed().swarm().features().test(Feature.CONTAINER_OPTIONS)) {
       list.ignoreHarmless("services in a network reach all ports of each other");
     } else {
-      put(ContainerOption.EXPOSE, list, String.join(",", ports));
+      putUnlessEmpty(ContainerOption.EXPOSE, list, String.join(",", ports));
     }
   }
 
   private void put(ContainerOption option, Value value) {
-    put(option, value, value.text());
+    putUnlessEmpty(option, value, value.text());
   }
 
-  void put(ContainerOption option, Value origin, String text) {
+  void putUnlessEmpty(ContainerOption option, Value origin, String text) {
     if (option.isValidValue(text)) {
       values.put(option, text);
     } else if (!text.isEmpty()) {
@@ -119,7 +119,8 @@ final class ContainerOptionLabels {
   /** Appends an item to an option that is a comma-separated list. */
   void add(ContainerOption option, Value origin, String item) {
     String before = values.get(option);
-    put(option, origin, before == null || !option.isValidValue(item) ? item : before + "," + item);
+    putUnlessEmpty(
+        option, origin, before == null || !option.isValidValue(item) ? item : before + "," + item);
   }
 
   void addTo(Map<String, String> labels) {

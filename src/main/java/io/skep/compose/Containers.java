@@ -45,7 +45,7 @@ final class Containers {
       entrypoint = command;
       command = List.of();
     } else if (isEntrypointCleared && project.isCompose()) {
-      options.put(ContainerOption.ENTRYPOINT, service.get("entrypoint"), "none");
+      options.putUnlessEmpty(ContainerOption.ENTRYPOINT, service.get("entrypoint"), "none");
     } else if (isEntrypointCleared) {
       service.get("entrypoint").ignore("the image's entrypoint stays unless another is named");
     }
@@ -70,7 +70,7 @@ final class Containers {
         service.get("stdin_open").flag(),
         service.get("read_only").flag(),
         Omitted.nullIfEmpty(mounts.stream().map(templates::escapeMount).toList()),
-        service.get("stop_grace_period").ifSet(Value::nanos),
+        service.get("stop_grace_period").ifSet(Value::durationNanos),
         service.get("healthcheck").ifSet(Containers::healthcheck),
         Omitted.nullIfEmpty(
             service.get("extra_hosts").items().stream().map(Containers::extraHost).toList()),
@@ -116,11 +116,11 @@ final class Containers {
     Healthcheck enabled =
         new Healthcheck(
             Omitted.nullIfEmpty(check.get("test").texts()),
-            check.get("interval").nanos(),
-            check.get("timeout").nanos(),
-            check.get("start_period").nanos(),
-            check.get("start_interval").nanos(),
-            check.get("retries").count());
+            check.get("interval").durationNanos(),
+            check.get("timeout").durationNanos(),
+            check.get("start_period").durationNanos(),
+            check.get("start_interval").durationNanos(),
+            check.get("retries").nonNegative());
     return check.get("disable").flag() ? new Healthcheck(List.of("NONE"), 0, 0, 0, 0, 0) : enabled;
   }
 

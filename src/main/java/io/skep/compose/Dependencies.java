@@ -59,11 +59,11 @@ final class Dependencies {
     return List.copyOf(graph.getOrDefault(service.key(), Map.of()).values());
   }
 
-  boolean mustComplete(Value service) {
+  boolean isAwaitedToComplete(Value service) {
     return completionRequired.contains(service.key());
   }
 
-  boolean mustBeHealthy(Value service) {
+  boolean isAwaitedToBeHealthy(Value service) {
     return healthRequired.contains(service.key());
   }
 

@@ -52,9 +52,9 @@ public final class FormatDetection {
 
   private static Optional<String> proofOfSwarm(JsonNode model) {
     return findInSection(model, "services", FormatDetection::swarmKey)
-        .or(() -> findInSection(model, "networks", FormatDetection::overlay))
-        .or(() -> findInSection(model, "secrets", FormatDetection::storedInSwarm))
-        .or(() -> findInSection(model, "configs", FormatDetection::storedInSwarm))
+        .or(() -> findInSection(model, "networks", FormatDetection::overlayKey))
+        .or(() -> findInSection(model, "secrets", FormatDetection::swarmObjectKey))
+        .or(() -> findInSection(model, "configs", FormatDetection::swarmObjectKey))
         .or(() -> findInSection(model, "volumes", volume -> firstSetKey(volume, "x-cluster-spec")));
   }
 
@@ -120,7 +120,9 @@ public final class FormatDetection {
   private static boolean hasNonStackKeys(JsonNode model) {
     return Stream.of("secrets", "configs")
             .flatMap(kind -> model.path(kind).valueStream())
-            .anyMatch(payload -> payload.has("content") || payload.has("environment"))
+            .anyMatch(
+                secretOrConfig ->
+                    secretOrConfig.has("content") || secretOrConfig.has("environment"))
         || model
             .path("services")
             .valueStream()
@@ -162,13 +164,13 @@ public final class FormatDetection {
         "tmpfs");
   }
 
-  private static Optional<String> overlay(JsonNode network) {
+  private static Optional<String> overlayKey(JsonNode network) {
     return Optional.of("driver: overlay")
         .filter(_ -> network.path("driver").asText().equals("overlay"));
   }
 
-  private static Optional<String> storedInSwarm(JsonNode payload) {
-    return firstSetKey(payload, "external", "driver", "template_driver");
+  private static Optional<String> swarmObjectKey(JsonNode secretOrConfig) {
+    return firstSetKey(secretOrConfig, "external", "driver", "template_driver");
   }
 
   private static Optional<String> firstSetKey(JsonNode object, String... keys) {

@@ -19,9 +19,10 @@ final class LegacyConversion {
    * Returns the services with their 0.4.0 spec as {@link StackService#legacySpec}. A service with a
    * key that 0.4.0 refuses gets no such spec, because it must have been edited since.
    */
-  static List<StackService> addTo(List<StackService> services, Project project, JsonNode model) {
+  static List<StackService> withLegacySpecs(
+      List<StackService> services, Project project, JsonNode model) {
     List<Value> declared = project.model().get("services").entries();
-    if (!project.usesV05Rules()
+    if (!project.usesSkep05Rules()
         || declared.stream().noneMatch(each -> hasLegacyRules(project, each))) {
       return services;
     }

@@ -24,7 +24,7 @@ final class Mounts {
   private static final long WRITABLE_BY_ALL = 01777;
 
   private final Project project;
-  private final Set<String> used = new HashSet<>();
+  private final Set<String> usedVolumes = new HashSet<>();
 
   Mounts(Project project) {
     this.project = project;
@@ -50,10 +50,10 @@ final class Mounts {
   }
 
   /** Suppresses warnings about the keys of unmounted local volumes, which are never created. */
-  void skipUnused() {
+  void ignoreUnusedVolumes() {
     project.model().get("volumes").entries().stream()
-        .filter(volume -> !used.contains(volume.key()) && !ClusterVolumes.isCluster(volume))
-        .forEach(Value::markUnused);
+        .filter(volume -> !usedVolumes.contains(volume.key()) && !ClusterVolumes.isCluster(volume))
+        .forEach(Value::skipUnusedMapping);
   }
 
   /**
@@ -114,19 +114,19 @@ final class Mounts {
             .refuse(
                 "volume", "cluster, in the long syntax, as " + source + " has an x-cluster-spec");
       } else if (type.equals("volume")) {
-        used.add(source);
+        usedVolumes.add(source);
         volumeOptions = volumeOptions(options, declared);
       }
       source = project.fullName(declared);
     } else if (type.equals("volume") && !options.isBlank()) {
       options.ignore("the volume has no name");
     } else if (type.matches("bind|image|cluster")) {
-      volume.get("source").required("what to mount");
+      volume.get("source").requiredText("what to mount");
     }
     return new Mount(
         type,
         source,
-        volume.get("target").required("a path in the container"),
+        volume.get("target").requiredText("a path in the container"),
         volume.get("read_only").flag(),
         volume.get("consistency").textOrNull(),
         type.equals("bind") ? bindOptions(volume, options) : null,
@@ -143,7 +143,7 @@ final class Mounts {
   private VolumeOptions volumeOptions(Value options, Value declared) {
     Map<String, String> labels = options.get("labels").mapping();
     labels.putAll(project.labels(declared));
-    if (project.usesV05Rules()
+    if (project.usesSkep05Rules()
         && !project.fullName(declared).equals(project.withStackPrefix(declared.key()))) {
       // Nodes normally derive this label from the name, but a custom name lacks the file's key.
       labels.put(ComposeLabels.VOLUME, declared.key());
@@ -165,7 +165,7 @@ final class Mounts {
     // section. Never create a socket's path, because a directory there would block its server.
     Value createHostPath = bind.get("create_host_path");
     boolean createsSource =
-        (createHostPath.isSet() ? createHostPath.flag() : bind.isSet() || project.usesV05Rules())
+        (createHostPath.isSet() ? createHostPath.flag() : bind.isSet() || project.usesSkep05Rules())
             && project.format() == FileFormat.COMPOSE
             && !volume.get("source").text().endsWith(".sock");
     String propagation = bind.get("propagation").textOrNull();
@@ -181,7 +181,7 @@ final class Mounts {
   }
 
   private Mount tmpfs(Value item) {
-    String[] parts = item.required("a path in the container").split(":", 2);
+    String[] parts = item.requiredText("a path in the container").split(":", 2);
     List<String> options = parts.length > 1 ? List.of(parts[1].split(",")) : List.of();
     long size = 0;
     long mode = 0;
@@ -194,7 +194,7 @@ final class Mounts {
         size = item.bytes(option.substring("size=".length()));
       } else if (option.startsWith("mode=")) {
         mode = item.fileMode(option.substring("mode=".length()));
-      } else if (project.usesV05Rules() && TmpfsOptions.isExtendedOption(option)) {
+      } else if (project.usesSkep05Rules() && TmpfsOptions.isExtendedOption(option)) {
         extraOptions.add(List.of(option.split("=", 2)));
       } else if (!option.matches("|r[ow]|exec|noexec|nosuid|nodev")) {
         item.warn(PlainText.quoted(option) + ": " + KnownDifference.TMPFS_OPTION.text());

@@ -80,7 +80,7 @@ final class NetworkDeclarations {
   List<NetworkRequest> requests(Set<String> used) {
     declarations.entries().stream()
         .filter(network -> !used.contains(network.key()))
-        .forEach(Value::markUnused);
+        .forEach(Value::skipUnusedMapping);
     Map<String, NetworkRequest> requests = new TreeMap<>();
     for (String key : used) {
       Value network = declarations.get(key);

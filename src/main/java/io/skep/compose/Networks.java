@@ -82,7 +82,7 @@ final class Networks {
       HostWarnings.checkHostNetwork(service);
     }
     if (name.equals("none")) {
-      options.put(ContainerOption.NETWORK, mode, name);
+      options.putUnlessEmpty(ContainerOption.NETWORK, mode, name);
     } else if (name.contains(":")) {
       // SharedNamespaces sets the option. Docker refuses these keys with a shared network.
       Stream.of("ports", "expose", "hostname", "dns", "extra_hosts")
@@ -148,7 +148,7 @@ final class Networks {
   private void setFixedAddress(Value service, Value network, ContainerOptionLabels options) {
     Value address = network.get("ipv4_address");
     Value deploy = service.get("deploy");
-    if (Math.max(deploy.get("replicas").count(), service.get("scale").count()) > 1
+    if (Math.max(deploy.get("replicas").nonNegative(), service.get("scale").nonNegative()) > 1
         || deploy.get("mode").text().startsWith("global")
         || Stream.of("update_config", "rollback_config")
             .anyMatch(key -> deploy.get(key).get("order").text().equals("start-first"))) {

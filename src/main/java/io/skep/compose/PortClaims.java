@@ -26,7 +26,7 @@ final class PortClaims {
   /** Claims the file's single ports first, and then the ports of the deployed services. */
   PortClaims(Project project, Networks networks) {
     this.project = project;
-    if (!project.usesV05Rules()) { // A stack file, or rules from before Skep 0.5.0.
+    if (!project.usesSkep05Rules()) { // A stack file, or rules from before Skep 0.5.0.
       return;
     }
     for (Value service : project.model().get("services").entries()) {

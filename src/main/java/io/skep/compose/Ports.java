@@ -52,10 +52,10 @@ final class Ports {
 
   /** Returns a service's ports, and adds the labels for their host addresses. */
   List<PortConfig> read(Value service, Map<String, String> labels) {
-    Value list = service.get("ports");
+    Value portList = service.get("ports");
     PublishLabels explicitLabels = PublishLabels.of(labels);
     Map<PortConfig, Set<String>> addresses = new LinkedHashMap<>();
-    for (Value item : list.items()) {
+    for (Value item : portList.items()) {
       Set<String> address = address(item.get("host_ip"));
       for (PortConfig port : expand(service, item)) {
         boolean labelled = !explicitLabels.scope(port).equals(PublishScope.ANY);
@@ -65,14 +65,14 @@ final class Ports {
         addresses.computeIfAbsent(port, _ -> new TreeSet<>()).addAll(labelled ? Set.of() : address);
       }
     }
-    labels.putAll(addressLabels(list, addresses));
+    labels.putAll(addressLabels(portList, addresses));
     return addresses.keySet().stream()
         .sorted(Comparator.comparingLong(PortConfig::publishedPort))
         .toList();
   }
 
   private List<PortConfig> expand(Value service, Value item) {
-    item.get("target").required("a port of the container");
+    item.get("target").requiredText("a port of the container");
     long target = item.get("target").number(1, MAX_PORT);
     String name = item.get("name").textOrNull();
     String protocol =
@@ -87,7 +87,7 @@ final class Ports {
       return List.of();
     }
     // With the Compose rules of Skep 0.5 and later, only one port of a range is published.
-    if (last > first && project.usesV05Rules()) {
+    if (last > first && project.usesSkep05Rules()) {
       OptionalLong chosen = claims.choose(service, item, first, last);
       if (chosen.isEmpty()) {
         published.refuse("a range with a free port");
@@ -122,17 +122,17 @@ final class Ports {
   }
 
   private static Map<String, String> addressLabels(
-      Value list, Map<PortConfig, Set<String>> addresses) {
+      Value portList, Map<PortConfig, Set<String>> addresses) {
     String allInterfaces = joinAddresses(ALL_INTERFACES);
     Set<String> dynamicPortIps = new TreeSet<>();
     Map<String, TreeMap<Long, String>> byProtocol = new TreeMap<>();
     addresses.forEach(
         (port, hostIps) -> {
           if (hostIps.size() > 1 && "ingress".equals(port.publishMode()) && hostIps.remove("::1")) {
-            list.warn("::1 is ignored: only ports in host mode can have this address");
+            portList.warn("::1 is ignored: only ports in host mode can have this address");
           }
           if ("ingress".equals(port.publishMode()) && hostIps.remove("::1")) {
-            list.refuse(
+            portList.refuse(
                 "::1", "an address of the routing mesh; " + KnownDifference.LOOPBACK_V6.text());
           }
           if (hostIps.isEmpty()) {
@@ -145,19 +145,19 @@ final class Ports {
               .computeIfAbsent(port.protocol(), _ -> new TreeMap<>())
               .computeIfAbsent(port.publishedPort(), _ -> text)
               .equals(text)) {
-            list.refuse(
+            portList.refuse(
                 "port " + port.publishedPort() + " twice", "the same target on all addresses");
           }
         });
     if (dynamicPortIps.size() > 1) {
-      list.refuse(
+      portList.refuse(
           String.join(" and ", dynamicPortIps),
           "one address for all ports that name no published port");
     }
     // A port that the swarm picks has no number yet, so only the label for all ports covers it.
     String defaultAddress = dynamicPortIps.stream().findFirst().orElse(allInterfaces);
     Map<String, String> labels = new TreeMap<>();
-    byProtocol.forEach((protocol, ports) -> addRanges(labels, protocol, ports));
+    byProtocol.forEach((protocol, ports) -> addRangeLabels(labels, protocol, ports));
     labels.values().removeIf(defaultAddress::equals);
     if (!defaultAddress.equals(allInterfaces)) {
       labels.put(PublishLabels.ADDRESS, defaultAddress);
@@ -165,7 +165,7 @@ final class Ports {
     return labels;
   }
 
-  private static void addRanges(
+  private static void addRangeLabels(
       Map<String, String> labels, String protocol, SortedMap<Long, String> ports) {
     ports.forEach(
         (first, address) -> {

@@ -21,7 +21,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Whether the format is Compose, with the conversion rules of Skep 0.5.0 and later. */
-  boolean usesV05Rules() {
+  boolean usesSkep05Rules() {
     return isCompose() && rules == Rules.V0_5;
   }
 
@@ -79,7 +79,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
     String name = fullName(declared);
     String prefix = name.startsWith(withStackPrefix("")) ? withStackPrefix("") : "";
     String dashed =
-        ComposeService.shortened(
+        ComposeService.truncateWithHash(
             prefix + name.substring(prefix.length()).replace('.', '-'),
             ComposeService.MAX_NAME_LENGTH);
     return isCompose()
@@ -91,7 +91,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   /** Returns the full name of a secret or config, shortened to fit the length limit. */
   String payloadName(Value declared) {
     return isCompose() && !declared.get("external").flag()
-        ? ComposeService.shortened(fullName(declared), MAX_PAYLOAD_NAME_LENGTH)
+        ? ComposeService.truncateWithHash(fullName(declared), MAX_PAYLOAD_NAME_LENGTH)
         : fullName(declared);
   }
 

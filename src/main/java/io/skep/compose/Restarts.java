@@ -13,7 +13,7 @@ final class Restarts {
   private Restarts() {}
 
   static @Nullable RestartPolicy read(Project project, Value service, Dependencies dependencies) {
-    boolean mustComplete = dependencies.mustComplete(service);
+    boolean mustComplete = dependencies.isAwaitedToComplete(service);
     Value policy = service.get("deploy").get("restart_policy");
     Value restart = service.get("restart");
     if (policy.isSet()) {
@@ -21,13 +21,13 @@ final class Restarts {
       restart.ignoreHarmless("deploy.restart_policy takes precedence");
       return new RestartPolicy(
           policy.get("condition").oneOf("none", "on-failure", "any"),
-          policy.get("delay").ifSet(Value::nanos),
-          policy.get("max_attempts").ifSet(Value::count),
-          policy.get("window").ifSet(Value::nanos));
+          policy.get("delay").ifSet(Value::durationNanos),
+          policy.get("max_attempts").ifSet(Value::nonNegative),
+          policy.get("window").ifSet(Value::durationNanos));
     }
     if (restart.text().isEmpty() && !mustComplete && project.followsComposeRules(service)) {
       return defaultPolicy(
-          looksLikeServer(service) || dependencies.mustBeHealthy(service), restart);
+          looksLikeServer(service) || dependencies.isAwaitedToBeHealthy(service), restart);
     }
     return switch (restart.text()) {
       case "", "no" -> mustComplete || project.honoursElseWarns(restart) ? NEVER : null;
@@ -66,7 +66,7 @@ final class Restarts {
     Value check = service.get("healthcheck");
     return Stream.of("ports", "expose").anyMatch(key -> !service.get(key).isBlank())
         || Stream.of(service.get("deploy").get("replicas"), service.get("scale"))
-            .anyMatch(replicas -> replicas.count() > 1)
+            .anyMatch(replicas -> replicas.nonNegative() > 1)
         || (!check.isBlank()
             && !check.get("disable").flag()
             && !check.get("test").texts().equals(List.of("NONE")));

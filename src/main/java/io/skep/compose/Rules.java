@@ -7,7 +7,7 @@ import io.skep.model.spec.ServiceSpec;
 /**
  * Versions of the Compose conversion, named after the Skep release that introduced them. An upgrade
  * must not restart services, so every change to the conversion is guarded by {@link
- * Project#usesV05Rules}, and the old result stays available to compare with a deployed service.
+ * Project#usesSkep05Rules}, and the old result stays available to compare with a deployed service.
  */
 enum Rules {
   V0_4,

@@ -35,7 +35,8 @@ final class Scheduling {
     Resources reserved = reservations(service, resources.get("reservations"));
     if (reserved != null && !isScheduledByReservations(project, service)) {
       if (reserved.memoryBytes() > 0) {
-        options.put(ContainerOption.MEMORY_RESERVATION, service, "" + reserved.memoryBytes());
+        options.putUnlessEmpty(
+            ContainerOption.MEMORY_RESERVATION, service, "" + reserved.memoryBytes());
       }
       List<GenericResource> generic = reserved.genericResources();
       reserved = generic == null ? null : new Resources(0, 0, generic);
@@ -56,7 +57,7 @@ final class Scheduling {
    * files may ask for more than a host has. A deployed service keeps existing reservations.
    */
   private static boolean isScheduledByReservations(Project project, Value service) {
-    return !project.usesV05Rules() // a stack file, or converted as before Skep 0.5.0
+    return !project.usesSkep05Rules() // a stack file, or converted as before Skep 0.5.0
         // the swarm keeps an older release's default, under which they are reserved
         || !project.deployed().swarm().defaults().test(Default.COMPOSE_RESERVATIONS)
         || project.isWrittenForSwarm(service)
@@ -92,12 +93,12 @@ final class Scheduling {
     } else {
       cpus = quota * 1_000_000_000L / (period == 0 ? DEFAULT_PERIOD_MICROS : period);
     }
-    ResourceLimits read =
+    ResourceLimits converted =
         new ResourceLimits(
             cpus,
             limits.get("memory").or(service.get("mem_limit"), Value::bytes).bytes(),
             pidsLimit.apply(limits.get("pids").or(service.get("pids_limit"), pidsLimit)));
-    return limits.isSet() || !read.equals(new ResourceLimits(0, 0, 0)) ? read : null;
+    return limits.isSet() || !converted.equals(new ResourceLimits(0, 0, 0)) ? converted : null;
   }
 
   private static @Nullable Resources reservations(Value service, Value reserved) {
@@ -107,7 +108,8 @@ final class Scheduling {
             .map(item -> item.get("discrete_resource_spec"))
             .map(
                 each ->
-                    new DiscreteResource(each.get("kind").textOrNull(), each.get("value").count()))
+                    new DiscreteResource(
+                        each.get("kind").textOrNull(), each.get("value").nonNegative()))
             .map(each -> new GenericResource(null, each))
             .toList();
     return reserved.isSet() || memory.isSet()
@@ -129,7 +131,7 @@ final class Scheduling {
     return new Placement(
         Omitted.nullIfEmpty(constraints),
         Omitted.nullIfEmpty(preferences),
-        placement.get("max_replicas_per_node").count(),
+        placement.get("max_replicas_per_node").nonNegative(),
         service.get("platform").ifSet(Scheduling::platforms));
   }
 

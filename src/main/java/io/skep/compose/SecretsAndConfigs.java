@@ -83,7 +83,7 @@ final class SecretsAndConfigs {
 
   /** Whether the file is bind-mounted, as under Compose, because a swarm cannot store it. */
   private static boolean isBindMounted(Project project, Value declared) {
-    return project.usesV05Rules() && declared.has(PayloadFile.UNSENT_REASON);
+    return project.usesSkep05Rules() && declared.has(PayloadFile.UNSENT_REASON);
   }
 
   /** Returns the bind mounts for a service's secrets and configs that a swarm cannot store. */
@@ -97,7 +97,7 @@ final class SecretsAndConfigs {
           String directory = section.equals("secrets") ? SECRETS_DIRECTORY : "/";
           mounts.add(
               Mount.bind(
-                  declared.get("file").required("a path"),
+                  declared.get("file").requiredText("a path"),
                   target.startsWith("/") ? target : directory + target,
                   true));
           Stream.of("uid", "gid", "mode")
@@ -108,15 +108,15 @@ final class SecretsAndConfigs {
     return mounts;
   }
 
-  private static String content(String section, Value declared, JsonNode sent) {
+  private static String content(String section, Value declared, JsonNode sentBase64) {
     // Read these keys, so that they are not reported as unsupported.
     declared.get("file").text();
     declared.get("environment").text();
     byte[] content = declared.get("content").text().getBytes(UTF_8);
     String expected = "at least one byte; a request has it in base64 in its field " + section;
     try {
-      if (sent.isTextual()) {
-        content = Base64.getDecoder().decode(sent.asText().replaceAll("[\r\n]", ""));
+      if (sentBase64.isTextual()) {
+        content = Base64.getDecoder().decode(sentBase64.asText().replaceAll("[\r\n]", ""));
       }
     } catch (IllegalArgumentException e) {
       declared.refuse("content that is not base64", expected);
@@ -129,12 +129,12 @@ final class SecretsAndConfigs {
 
   static List<SecretReference> secretsOf(Project project, Value service) {
     // Compose, whose output has no version key, expands the default target to a full path.
-    String implied = project.model().has("version") ? "" : SECRETS_DIRECTORY;
+    String impliedDirectory = project.model().has("version") ? "" : SECRETS_DIRECTORY;
     return storedReferences(
             project,
             "secrets",
             service,
-            implied,
+            impliedDirectory,
             (file, name) -> new SecretReference(file, "", name))
         .sorted(Comparator.comparing(SecretReference::secretName))
         .toList();
@@ -162,7 +162,7 @@ final class SecretsAndConfigs {
       Value declared = declaration(project, section, item);
       if (!isBindMounted(project, declared)) {
         boolean isExecutable =
-            project.usesV05Rules() && declared.get(PayloadFile.EXECUTABLE).flag();
+            project.usesSkep05Rules() && declared.get(PayloadFile.EXECUTABLE).flag();
         FileTarget file =
             file(item, impliedDirectory, isExecutable ? EXECUTABLE_BY_ALL : READABLE_BY_ALL);
         all.add(reference.apply(file, project.payloadName(declared)));

@@ -47,10 +47,10 @@ final class Security {
         } else if (!project.isCompose()) {
           item.ignore("only no-new-privileges, label, and unconfined seccomp or apparmor apply");
         } else if (option.startsWith("apparmor:")) {
-          containerOptions.put(
+          containerOptions.putUnlessEmpty(
               ContainerOption.APPARMOR, item, option.substring("apparmor:".length()));
         } else if (option.equals("systempaths:unconfined")) {
-          containerOptions.put(ContainerOption.SYSTEMPATHS, item, "unconfined");
+          containerOptions.putUnlessEmpty(ContainerOption.SYSTEMPATHS, item, "unconfined");
         } else {
           item.refuse(
               "no-new-privileges, label, apparmor, or unconfined seccomp or systempaths",

@@ -59,7 +59,7 @@ final class Services {
         services.entries().stream()
             .map(each -> new StackService(spec(each, dependencies), dependencies.of(each), null))
             .toList();
-    mounts.skipUnused(); // no warnings about volumes that no service mounts
+    mounts.ignoreUnusedVolumes(); // no warnings about volumes that no service mounts
     return read;
   }
 
@@ -77,7 +77,7 @@ final class Services {
     if (project.format() == FileFormat.COMPOSE) {
       labels.put(FileFormat.LABEL, FileFormat.COMPOSE.id());
     }
-    if (project.usesV05Rules()) { // the conversion rules of Skep 0.5.0 and later
+    if (project.usesSkep05Rules()) { // the conversion rules of Skep 0.5.0 and later
       labels.put(ComposeService.RULES_LABEL, Rules.LABEL_VALUE);
       Optional.ofNullable(service.get("container_name").textOrNull())
           .ifPresent(name -> labels.put(ComposeService.CONTAINER_NAME_LABEL, name));
@@ -105,7 +105,7 @@ final class Services {
         project.serviceName(service.key()),
         labels,
         task,
-        mode(service, dependencies.mustComplete(service)),
+        mode(service, dependencies.isAwaitedToComplete(service)),
         deploy.get("update_config").ifSet(Services::updateConfig),
         deploy.get("rollback_config").ifSet(Services::updateConfig),
         null,
@@ -119,14 +119,14 @@ final class Services {
     build.markHandled();
     if (!build.isSet()) {
       return Containers.imageReference(
-          service.get("image").required("an image that the nodes can pull"));
+          service.get("image").requiredText("an image that the nodes can pull"));
     }
     Value images = project.model().get("x-skep-images");
     images.markHandled();
     if (!images.has("node")) {
       build.report(KnownDifference.BUILD);
     }
-    return service.get("image").required("a name for the image of build; --build gives it one");
+    return service.get("image").requiredText("a name for the image of build; --build gives it one");
   }
 
   private static LogDriver logDriver(Value logging) {
@@ -136,7 +136,8 @@ final class Services {
 
   private static ServiceMode mode(Value service, boolean mustComplete) {
     Value modeKey = service.get("deploy").get("mode");
-    Value replicas = service.get("deploy").get("replicas").or(service.get("scale"), Value::count);
+    Value replicas =
+        service.get("deploy").get("replicas").or(service.get("scale"), Value::nonNegative);
     String mode =
         Objects.requireNonNullElse(
             modeKey.oneOf("replicated", "global", "replicated-job", "global-job"),
@@ -148,7 +149,7 @@ final class Services {
     if (mode.startsWith("global") && replicas.isSet()) {
       replicas.refuse("no number of replicas in the mode " + mode);
     }
-    Long count = replicas.ifSet(Value::count);
+    Long count = replicas.ifSet(Value::nonNegative);
     return switch (mode) {
       case "global" -> new ServiceMode(null, new Global(), null, null);
       case "global-job" -> new ServiceMode(null, null, null, new GlobalJob());
@@ -159,10 +160,10 @@ final class Services {
 
   private static UpdateConfig updateConfig(Value config) {
     return new UpdateConfig(
-        config.get("parallelism").isSet() ? config.get("parallelism").count() : 1,
-        config.get("delay").nanos(),
+        config.get("parallelism").isSet() ? config.get("parallelism").nonNegative() : 1,
+        config.get("delay").durationNanos(),
         config.get("failure_action").oneOf("pause", "continue", "rollback"),
-        config.get("monitor").nanos(),
+        config.get("monitor").durationNanos(),
         config.get("max_failure_ratio").decimal(1).doubleValue(),
         Objects.requireNonNullElse(config.get("order").oneOf("stop-first", "start-first"), ""));
   }

@@ -63,8 +63,10 @@ record SharedNamespaces(Project project) {
   }
 
   void addTo(ContainerOptionLabels options, Value service) {
-    options.put(ContainerOption.PID, service.get("pid"), unlessReference(service.get("pid")));
-    options.put(ContainerOption.IPC, service.get("ipc"), unlessReference(service.get("ipc")));
+    options.putUnlessEmpty(
+        ContainerOption.PID, service.get("pid"), unlessReference(service.get("pid")));
+    options.putUnlessEmpty(
+        ContainerOption.IPC, service.get("ipc"), unlessReference(service.get("ipc")));
     for (Reference each : references(service)) {
       options.add(each.option(), each.origin(), each.optionValue());
       if (each.service().isEmpty()) {

@@ -37,7 +37,7 @@ final class Value {
   private final String path;
   private final Findings findings;
   private final Map<String, Value> readChildren = new LinkedHashMap<>();
-  private boolean skipped;
+  private boolean isHandled;
 
   Value(JsonNode model, Findings findings) {
     this(model, "", "", findings);
@@ -132,7 +132,7 @@ final class Value {
     return text().isEmpty() ? null : text();
   }
 
-  String required(String expected) {
+  String requiredText(String expected) {
     if (text().isEmpty()) {
       refuse(expected);
     }
@@ -160,7 +160,7 @@ final class Value {
     return expect(json.asText().matches("true|false"), "true or false") && json.asBoolean();
   }
 
-  long count() {
+  long nonNegative() {
     return number(0, Long.MAX_VALUE);
   }
 
@@ -182,7 +182,7 @@ final class Value {
     return expect(valid, "a number from 0 to " + max) ? new BigDecimal(text) : BigDecimal.ZERO;
   }
 
-  long nanos() {
+  long durationNanos() {
     Optional<Duration> duration =
         GoDuration.parse(json.asText().equals("0") ? "0s" : json.asText());
     expect(duration.isPresent(), "a duration such as 30s or 1m30s");
@@ -269,10 +269,10 @@ final class Value {
 
   /** Prevents the keys below this value from being reported as unread. */
   void markHandled() {
-    skipped = true;
+    isHandled = true;
   }
 
-  void markUnused() {
+  void skipUnusedMapping() {
     expect(isMapping(), "a mapping");
     markHandled();
   }
@@ -284,7 +284,7 @@ final class Value {
 
   /** Visits each key that was never read, along with the sibling keys that were. */
   void forEachUnread(BiConsumer<Value, Set<String>> visitor) {
-    if (skipped) {
+    if (isHandled) {
       return;
     }
     readChildren.values().forEach(value -> value.forEachUnread(visitor));
@@ -296,7 +296,7 @@ final class Value {
   }
 
   private boolean expect(boolean valid, String expected) {
-    if (isSet() && !valid && !skipped) {
+    if (isSet() && !valid && !isHandled) {
       refuse(expected);
     }
     return isSet() && valid;

@@ -108,25 +108,25 @@ final class ClientAccess {
         .orElseThrow(() -> new ApiException(503, ManagerGate.NO_MANAGER));
   }
 
-  void addTo(Router.Builder routes, Executor threads) {
+  void addTo(Router.Builder routes, Executor executor) {
     new AccessRoutes(gate).addReadRoutes(routes, identities);
-    new TerminalRoutes(taskProxy, threads).addTo(routes);
+    new TerminalRoutes(taskProxy, executor).addTo(routes);
     new RunRoutes(gate, new RunLeaderRequests(gate, host::runLeases), taskProxy.engines())
         .addTo(routes);
-    new OverviewRoute(gate, identities, threads).addTo(routes);
+    new OverviewRoute(gate, identities, executor).addTo(routes);
     new DetailRoutes(gate, identities::rights).addTo(routes);
     new TimelineRoute(gate).addTo(routes);
-    new RunsRoute(gate, threads).addTo(routes); // the recent runs of a job
+    new RunsRoute(gate, executor).addTo(routes); // the recent runs of a job
     Duration interval = UsageSettings.of(settings.all()).interval();
-    new UsageRoutes(gate, usageQueries(gate, host), identities::rights, interval, threads)
+    new UsageRoutes(gate, usageQueries(gate, host), identities::rights, interval, executor)
         .addTo(routes);
-    new HostsRoute(gate, usageQueries(gate, host), identities::rights, threads).addTo(routes);
+    new HostsRoute(gate, usageQueries(gate, host), identities::rights, executor).addTo(routes);
     new UiRoutes(
             gate,
             sessions,
             address -> server.join().addAuthenticatedPort(address, null),
             settings.all().getConfig("skep.oidc"),
-            threads)
+            executor)
         .addTo(routes);
   }
 

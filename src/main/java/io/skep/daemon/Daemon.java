@@ -230,7 +230,7 @@ public final class Daemon implements AutoCloseable {
     }
     host.restore(); // before the API opens, or clients would see no swarm
     started.push(clients.requestLog());
-    clients.requestLog().resume();
+    clients.requestLog().startSender();
     cleanup = ImageCleanupClient.start(options, host, clients.requestLog(), clock);
     cleanup.ifPresent(started::push);
     sockets.serveWith(listen(system, engineProxy, clients));

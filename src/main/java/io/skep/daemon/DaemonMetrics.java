@@ -67,7 +67,7 @@ final class DaemonMetrics implements MetricsSource {
 
   @Override
   public long networkRepairs() { // host network settings corrected since the start
-    return swarmNode.get().map(SwarmNode::networkRepairs).orElse(0L);
+    return swarmNode.get().map(SwarmNode::networkRepairCount).orElse(0L);
   }
 
   @Override

@@ -63,9 +63,9 @@ final class FormerLoggers {
     List<Logger> former = ancestors(rename.former(), rename.current(), context);
     List<Logger> current = ancestors(rename.current(), rename.former(), context);
     Logger target = context.getLogger(rename.current());
-    int steps = stepsToLevel(former);
-    if (steps < stepsToLevel(current)) {
-      target.setLevel(former.get(steps).getLevel());
+    int distance = distanceToLevel(former);
+    if (distance < distanceToLevel(current)) {
+      target.setLevel(former.get(distance).getLevel());
     }
     List<Logger> appenderSources = new ArrayList<>();
     for (Logger each : former) {
@@ -97,8 +97,8 @@ final class FormerLoggers {
         .toList();
   }
 
-  private static int stepsToLevel(List<Logger> loggers) {
-    int steps = (int) loggers.stream().takeWhile(each -> each.getLevel() == null).count();
-    return steps < loggers.size() ? steps : Integer.MAX_VALUE;
+  private static int distanceToLevel(List<Logger> loggers) {
+    int distance = (int) loggers.stream().takeWhile(each -> each.getLevel() == null).count();
+    return distance < loggers.size() ? distance : Integer.MAX_VALUE;
   }
 }

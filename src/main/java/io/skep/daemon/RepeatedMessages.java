@@ -29,7 +29,7 @@ import org.slf4j.helpers.MessageFormatter;
  * filter applies to all loggers in any configuration, except those at level DEBUG. Thread-safe.
  */
 final class RepeatedMessages extends TurboFilter implements LoggerContextListener {
-  private static final int BURST = 10;
+  private static final int MAX_BURST = 10;
   private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
   private static final long TRACE_PERIOD_NANOS = Duration.ofHours(1).toNanos();
   private static final int MAX_KINDS = 1_000;
@@ -53,22 +53,22 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
   }
 
   private static final class Bucket {
-    long tokens = BURST;
+    long tokens = MAX_BURST;
     long refilledAt;
-    long nextTrace;
+    long nextTraceAt;
     long suppressed;
     long lastSuppressedAt;
     String lastLine = "";
 
     Bucket(long now) {
       refilledAt = now;
-      nextTrace = now;
+      nextTraceAt = now;
     }
 
     void refill(long now) {
       long periods = (now - refilledAt) / PERIOD_NANOS;
       refilledAt += periods * PERIOD_NANOS;
-      tokens = Math.min(BURST, tokens + periods);
+      tokens = Math.min(MAX_BURST, tokens + periods);
     }
   }
 
@@ -130,26 +130,26 @@ final class RepeatedMessages extends TurboFilter implements LoggerContextListene
 
   private synchronized Verdict count(Kind kind, Logger logger, String line) {
     long now = nanoTime.getAsLong();
-    Bucket bucket = kinds.remove(kind); // put back last, so that the least recent kind is evicted
-    Bucket current = bucket == null ? new Bucket(now) : bucket;
-    kinds.put(kind, current);
+    Bucket existing = kinds.remove(kind); // put back last, so that the least recent kind is evicted
+    Bucket bucket = existing == null ? new Bucket(now) : existing;
+    kinds.put(kind, bucket);
     if (kinds.size() > MAX_KINDS) {
       kinds.remove(kinds.keySet().iterator().next());
     }
-    current.refill(now);
-    if (current.tokens <= 0 || current.suppressed > 0) {
-      current.lastLine = line;
-      current.lastSuppressedAt = now;
-      if (current.suppressed++ == 0) {
-        afterPeriod.execute(() -> log(logger, kind.level(), summary(current)));
+    bucket.refill(now);
+    if (bucket.tokens <= 0 || bucket.suppressed > 0) {
+      bucket.lastLine = line;
+      bucket.lastSuppressedAt = now;
+      if (bucket.suppressed++ == 0) {
+        afterPeriod.execute(() -> log(logger, kind.level(), summary(bucket)));
       }
       return Verdict.SUPPRESS;
     }
-    current.tokens--;
-    if (now - current.nextTrace < 0 && !kind.thrown().isEmpty()) {
+    bucket.tokens--;
+    if (now - bucket.nextTraceAt < 0 && !kind.thrown().isEmpty()) {
       return Verdict.WITHOUT_TRACE;
     }
-    current.nextTrace = now + TRACE_PERIOD_NANOS;
+    bucket.nextTraceAt = now + TRACE_PERIOD_NANOS;
     return Verdict.LOG_IN_FULL;
   }
 

@@ -177,7 +177,7 @@ final class AgentSessions {
           && !(change instanceof TaskEvent.TaskStatusChanged)) {
         TaskId id = new TaskId(event.id());
         if (DrainingTasks.mustWait(before, after, id)) {
-          draining.add(id, after.index(), senders(networkState, before, id), now);
+          draining.add(id, after.index(), clientNodes(networkState, before, id), now);
         } else if (!draining.contains(id) || !after.tasks().containsKey(id)) {
           applyChanges(before, after, id, deltas);
         }
@@ -201,7 +201,7 @@ final class AgentSessions {
   }
 
   /** Returns the nodes that could send connections to the task. */
-  private static List<NodeId> senders(
+  private static List<NodeId> clientNodes(
       @Nullable NetworkScopes networkState, SwarmView view, TaskId task) {
     return networkState == null
         ? List.copyOf(view.nodes().keySet())

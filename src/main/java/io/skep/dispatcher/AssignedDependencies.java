@@ -59,14 +59,14 @@ final class AssignedDependencies {
   }
 
   TaskDependencies of(
-      SwarmView view, Task task, NodeId id, AssignedNetworks networks, boolean forcePayloads) {
-    Node node = view.node(id).map(Versioned::value).orElse(null);
+      SwarmView view, Task task, NodeId nodeId, AssignedNetworks networks, boolean forcePayloads) {
+    Node node = view.node(nodeId).map(Versioned::value).orElse(null);
     NodeDescription description = node == null ? null : node.description();
     Platform platform = description == null ? null : description.platform();
-    ServiceId owner = OneOffNames.originService(task.serviceId()); // for skep run, the real service
+    ServiceId owner = OneOffNames.realServiceId(task.serviceId()); // for skep run, the real service
     boolean hasVolumeRecords = view.supports(Feature.VOLUME_RECORDS);
     List<SlotData.Home> homes =
-        node == null || hasVolumeRecords ? List.of() : dataLocations(view, task, id, node);
+        node == null || hasVolumeRecords ? List.of() : homesOnHost(view, task, nodeId, node);
     SlotAddresses addresses = new SlotAddresses(view);
     return new TaskDependencies(
         orEmpty(description == null ? null : description.hostname()),
@@ -85,13 +85,14 @@ final class AssignedDependencies {
             .map(SlotData.Home::source)
             .toList(),
         homes.stream()
-            .filter(home -> !home.isNamed() && !home.node().equals(id)) // named: only by a label
+            .filter(
+                home -> !home.isNamed() && !home.node().equals(nodeId)) // named: only by a label
             // Homes under an earlier node ID of this host, whose data must exist.
             .filter(_ -> dataPolicy(view, owner) instanceof DataPolicy.Never)
             .map(SlotData.Home::source)
             .toList(),
         hasVolumeRecords && isPendingStart(task)
-            ? Optional.of(new ExpectedVolumes(new LocalData(view)).of(task, id))
+            ? Optional.of(new ExpectedVolumes(new LocalData(view)).of(task, nodeId))
                 .filter(it -> !it.isEmpty())
                 .orElse(null)
             : null,
@@ -102,23 +103,24 @@ final class AssignedDependencies {
 
   private static @Nullable String previousContainer(SwarmView view, Task task) {
     return new SlotContainers(view)
-        .containerDonor(task)
+        .taskToReuse(task)
         .map(previous -> previous.task().status().containerId())
         .orElse(null);
   }
 
   /** Returns the homes of the task's replica that are on this host, until it has a container. */
-  private static List<SlotData.Home> dataLocations(
-      SwarmView view, Task task, NodeId id, Node node) {
+  private static List<SlotData.Home> homesOnHost(
+      SwarmView view, Task task, NodeId nodeId, Node node) {
     SlotData data =
-        view.shared().homes().of(OneOffNames.originName(task.serviceName())).get(task.slot());
+        view.shared().homes().of(OneOffNames.realServiceName(task.serviceName())).get(task.slot());
     if (data == null || !task.lacksContainer()) {
       return List.of();
     }
     String hostname = node.description() == null ? null : node.description().hostname();
     return data.homes().stream()
         .filter(
-            home -> home.node().equals(id) || home.isSameHost(hostname, node.status().address()))
+            home ->
+                home.node().equals(nodeId) || home.isSameHost(hostname, node.status().address()))
         .toList();
   }
 
@@ -161,7 +163,7 @@ final class AssignedDependencies {
 
   private static boolean hasVolumeChecks(Task task) {
     return LocalVolumes.allDataSources(task.spec()).size() > 1 // one is always a placeholder
-        || AnonymousVolumes.areKept(task.serviceLabels());
+        || AnonymousVolumes.areRetained(task.serviceLabels());
   }
 
   private static DataPolicy dataPolicy(SwarmView view, ServiceId id) {

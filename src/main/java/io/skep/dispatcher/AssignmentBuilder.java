@@ -135,7 +135,7 @@ final class AssignmentBuilder {
    */
   private @Nullable RegistryAuth registryAuth(SwarmView view, Task task) {
     Service service =
-        view.service(OneOffNames.originService(task.serviceId()))
+        view.service(OneOffNames.realServiceId(task.serviceId()))
             .map(Versioned::value)
             .orElse(null);
     if (service == null || task.state().isTerminal()) {
@@ -150,8 +150,8 @@ final class AssignmentBuilder {
     Sealed encryptedAuth =
         runsPreviousImage
                 && !Objects.equals(service.previousRegistryAuth(), service.registryAuth())
-                && !RollbackCredentials.keepsCurrent(
-                    view, OneOffNames.originService(task.serviceId()))
+                && !RollbackCredentials.keepsRegistryAuth(
+                    view, OneOffNames.realServiceId(task.serviceId()))
             ? service.previousRegistryAuth()
             : service.registryAuth();
     return encryptedAuth == null ? null : new RegistryAuth(decrypter.decrypt(encryptedAuth));

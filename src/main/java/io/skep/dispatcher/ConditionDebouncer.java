@@ -64,32 +64,32 @@ final class ConditionDebouncer {
   /** Processes a report; returns the conditions to store now, or empty if no change is due. */
   Optional<List<NodeCondition>> report(
       NodeId id, Node node, List<NodeCondition> conditions, long now) {
-    Map<Change, Long> before = Objects.requireNonNullElse(pending.remove(id), Map.of());
+    Map<Change, Long> previouslyPending = Objects.requireNonNullElse(pending.remove(id), Map.of());
     Observation observed =
         observations.computeIfPresent(
             id, (_, it) -> now - it.at() < OBSERVATION_TTL.toNanos() ? it : null);
     if (observed == null && conditions.isEmpty() && node.conditions().isEmpty()) {
       return Optional.empty();
     }
-    Map<String, NodeCondition> recorded = byType(node.conditions());
+    Map<String, NodeCondition> stored = byType(node.conditions());
     Map<String, NodeCondition> reported = new HashMap<>(byType(conditions));
     if (observed != null) {
       reported.putAll(byType(List.of(observed.condition())));
     }
-    Map<String, NodeCondition> next = new HashMap<>(recorded);
-    Set<String> types = new HashSet<>(recorded.keySet());
+    Map<String, NodeCondition> next = new HashMap<>(stored);
+    Set<String> types = new HashSet<>(stored.keySet());
     types.addAll(reported.keySet());
     for (String type : types) {
       NodeCondition reportedCondition = reported.get(type);
       // A node that is not ready keeps its conditions, because they may explain its state, and the
       // replacement of its tasks depends on them.
-      if (Objects.equals(recorded.get(type), reportedCondition)
+      if (Objects.equals(stored.get(type), reportedCondition)
           || (reportedCondition == null && !node.isReady())) {
         continue;
       }
       Change change = new Change(type, reportedCondition != null);
-      long since = before.getOrDefault(change, now);
-      NodeCondition storedCondition = recorded.get(type);
+      long since = previouslyPending.getOrDefault(change, now);
+      NodeCondition storedCondition = stored.get(type);
       if (now - since
           < (storedCondition == null ? setDelay(type) : changeDelay(id, storedCondition, now))
               .toNanos()) {
@@ -101,7 +101,7 @@ final class ConditionDebouncer {
         recentChanges(reportedCondition).add(id, now);
       }
     }
-    return next.equals(recorded)
+    return next.equals(stored)
         ? Optional.empty()
         : Optional.of(next.values().stream().sorted(BY_SEVERITY).toList());
   }
@@ -113,7 +113,7 @@ final class ConditionDebouncer {
 
   private Duration changeDelay(NodeId id, NodeCondition condition, long now) {
     int changes = recentChanges(condition).count(id, now);
-    return changes < 2 ? CLEAR_DELAY : recentChanges(condition).holdTime(changes);
+    return changes < 2 ? CLEAR_DELAY : recentChanges(condition).backoff(changes);
   }
 
   private FlapHistory recentChanges(NodeCondition condition) {

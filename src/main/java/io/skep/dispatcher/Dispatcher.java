@@ -102,7 +102,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private record NodeCommandResult(NodeMonitor.SentCommand sent, @Nullable CommandResult outcome)
       implements DispatcherMessage {}
 
-  private final LiveView live;
+  private final LiveView liveView;
   private final Commands commands;
   private final InstantSource clock;
   private final IdSource ids;
@@ -112,19 +112,19 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private final List<Reports> pendingReports = new ArrayList<>();
   private final AgentSessions agentSessions; // delays a stop until traffic has left the task
   private final DriverSecrets driverSecrets; // values from secret driver plugins
-  private final NodeMonitor nodes;
+  private final NodeMonitor nodeMonitor;
   private final Supplier<Set<NodeId>> unreachable; // according to gossip
-  private final HostProbe hosts; // tells a dead host from a dead Skep daemon
+  private final HostProbe hostProbe; // tells a dead host from a dead Skep daemon
   private final SilentNodeProber silentNodeProber; // for nodes without heartbeats
   private final EndedContainers endedContainers; // ended on nodes that cannot report it
-  private final LongSupplier nanos;
+  private final LongSupplier nanoTime;
   private final NodeClocks clocks;
   private SwarmView view;
 
   private Dispatcher(
       ActorContext<DispatcherMessage> context,
       TimerScheduler<DispatcherMessage> timers,
-      LiveView live,
+      LiveView liveView,
       Commands commands,
       InstantSource clock,
       IdSource ids,
@@ -134,18 +134,18 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       NodeMonitoring nodeMonitoring) {
     super(context);
     this.timers = timers;
-    this.live = live;
+    this.liveView = liveView;
     this.commands = commands;
     this.clock = clock;
     this.ids = ids;
     this.unreachable = nodeMonitoring.unreachable();
-    this.hosts = nodeMonitoring.hosts();
+    this.hostProbe = nodeMonitoring.hosts();
     this.silentNodeProber = new SilentNodeProber(nodeMonitoring.taskProber().get());
-    this.nanos = nodeMonitoring.nanoTime();
+    this.nanoTime = nodeMonitoring.nanoTime();
     this.clocks = nodeMonitoring.clocks();
     this.agentSessions =
         new AgentSessions(term, new AssignmentBuilder(decrypter), nodeMonitoring.settings());
-    this.nodes =
+    this.nodeMonitor =
         new NodeMonitor(
             commands,
             clock,
@@ -157,12 +157,12 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
                     outcome, (result, failure) -> new NodeCommandResult(sent, result)));
     ActorRef<DispatcherMessage> self = context.getSelf();
     this.backlog = new Backlog(() -> self.tell(Tick.BACKLOG_CHANGED));
-    this.view = live.addListener(backlog);
+    this.view = liveView.addListener(backlog);
     this.driverSecrets = new DriverSecrets(drivers, self::tell, this::reject);
     agentSessions.setSecretSupplier(tasks -> driverSecrets.supply(view, tasks));
-    nodes.takeOver(view);
+    nodeMonitor.onBecameLeader(view);
     this.endedContainers =
-        new EndedContainers(view, nodeMonitoring.settings().restartGrace(), nanos.getAsLong());
+        new EndedContainers(view, nodeMonitoring.settings().restartGrace(), nanoTime.getAsLong());
     timers.startSingleTimer(Tick.CHECK_NODES, MIN_CHECK_INTERVAL);
   }
 
@@ -173,7 +173,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    * @param decrypter decrypts registry credentials, which only the node that pulls the image gets
    */
   public static Behavior<DispatcherMessage> create(
-      LiveView live,
+      LiveView liveView,
       Commands commands,
       InstantSource clock,
       IdSource ids,
@@ -188,7 +188,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
                     new Dispatcher(
                         context,
                         timers,
-                        live,
+                        liveView,
                         commands,
                         clock,
                         ids,
@@ -225,8 +225,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> stopListening() {
-    live.removeListener(backlog);
-    driverSecrets.close();
+    liveView.removeListener(backlog);
+    driverSecrets.cancelAll();
     silentNodeProber.close();
     return this;
   }
@@ -240,7 +240,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     driverSecrets.onRegistered(
         view, node, register.description().release(), register.needPayloads());
     agentSessions.open(node, register.agent(), view, register.needPayloads());
-    nodes.onRegistered(view, node, register.description());
+    nodeMonitor.onRegistered(view, node, register.description());
     return this;
   }
 
@@ -264,7 +264,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
         view.node(describe.node()).map(node -> node.value().description()).orElse(null);
     // The reason is logged as the cause of the event.
     String reason = describe.description().differsOnlyInRoutes(before) ? "routes" : "describe";
-    nodes.onDescribed(describe.node(), reason, describe.description());
+    nodeMonitor.onDescribed(describe.node(), reason, describe.description());
     return onSignOfLife(describe.node());
   }
 
@@ -274,7 +274,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
       if (sentAt != null) {
         clocks.addSample(heartbeat.node(), sentAt, clock.instant());
       }
-      nodes.onConditionsReported(view, heartbeat.node(), heartbeat.conditions());
+      nodeMonitor.onConditionsReported(view, heartbeat.node(), heartbeat.conditions());
       return onSignOfLife(heartbeat.node());
     }
     // The agent registered with an earlier dispatcher, or another session replaced this one.
@@ -283,12 +283,12 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> onUnhealthy(DispatcherMessage.Unhealthy unhealthy) {
-    nodes.onConditionsReported(view, unhealthy.node(), unhealthy.conditions());
+    nodeMonitor.onConditionsReported(view, unhealthy.node(), unhealthy.conditions());
     return this;
   }
 
   private Behavior<DispatcherMessage> secondHost(SecondHost second) {
-    nodes.onDetectedByLeader(second.node(), second.condition());
+    nodeMonitor.onDetectedByLeader(second.node(), second.condition());
     return this;
   }
 
@@ -311,14 +311,14 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> onSignOfLife(NodeId node) {
     if (agentSessions.isOpen(node)) {
-      nodes.onSignOfLife(view, node, "heartbeat");
+      nodeMonitor.onSignOfLife(view, node, "heartbeat");
     }
     return this;
   }
 
   private Behavior<DispatcherMessage> leaving(Leaving leaving) { // still stopping its tasks
     if (agentSessions.isOpen(leaving.node())) {
-      nodes.onLeaving(leaving.node());
+      nodeMonitor.onLeaving(leaving.node());
     }
     return this;
   }
@@ -326,14 +326,14 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   private Behavior<DispatcherMessage> leave(Leave leave) {
     if (agentSessions.isOpen(leave.node())) {
       agentSessions.close(leave.node());
-      nodes.onLeft(leave.node());
+      nodeMonitor.onLeft(leave.node());
     }
     return this;
   }
 
   private Behavior<DispatcherMessage> stopping(Stopping stopping) { // its daemon will be back
     if (agentSessions.isOpen(stopping.node())) {
-      nodes.onStopping(view, stopping.node());
+      nodeMonitor.onStopping(view, stopping.node());
     }
     return this;
   }
@@ -344,31 +344,34 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
    */
   private Behavior<DispatcherMessage> checkNodes() {
     agentSessions.sendDelayedStops(view, monotonicNow());
-    Map<NodeId, String> silent = nodes.hostsToProbe(view);
-    hosts.probe(silent);
+    Map<NodeId, String> silent = nodeMonitor.hostsToProbe(view);
+    hostProbe.probe(silent);
     endedContainers
         .statusChanges(
-            view, silentNodeProber.probe(view, silent.keySet()), nanos.getAsLong(), clock.instant())
+            view,
+            silentNodeProber.probe(view, silent.keySet()),
+            nanoTime.getAsLong(),
+            clock.instant())
         .forEach(this::setTaskStatus);
     Predicate<NodeId> hostIsIntact =
-        node -> hosts.hasAnswered(node) && !silentNodeProber.hasRebooted(view, node);
+        node -> hostProbe.hasAnswered(node) && !silentNodeProber.hasRebooted(view, node);
     Set<NodeId> absent = new HashSet<>(unreachable.get());
-    absent.addAll(hosts.nodesWithoutDaemon(agentSessions::isOpen));
-    nodes.check(
+    absent.addAll(hostProbe.nodesWithoutDaemon(agentSessions::isOpen));
+    nodeMonitor.check(
         view,
         // The three tests: the host answers; only its daemon is gone; it has rebooted.
         new LifeSigns(
             absent,
             hostIsIntact,
             node -> !agentSessions.isOpen(node) && hostIsIntact.test(node),
-            node -> hosts.hasAnswered(node) && silentNodeProber.hasRebooted(view, node)));
-    Duration delay = Collections.min(List.of(nodes.timeUntilNextCheck(), MAX_CHECK_INTERVAL));
+            node -> hostProbe.hasAnswered(node) && silentNodeProber.hasRebooted(view, node)));
+    Duration delay = Collections.min(List.of(nodeMonitor.timeUntilNextCheck(), MAX_CHECK_INTERVAL));
     timers.startSingleTimer(Tick.CHECK_NODES, Collections.max(List.of(delay, MIN_CHECK_INTERVAL)));
     return this;
   }
 
   private Instant monotonicNow() {
-    return Instant.EPOCH.plusNanos(nanos.getAsLong());
+    return Instant.EPOCH.plusNanos(nanoTime.getAsLong());
   }
 
   private void setTaskStatus(TaskId task, TaskStatus status) {
@@ -409,8 +412,8 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     driverSecrets.dropUnneeded(view);
     agentSessions.applyChanges(before, view, batch.events(), monotonicNow());
     agentSessions.sendDelayedStops(view, monotonicNow());
-    batch.events().forEach(nodes::onEvent);
-    endedContainers.track(view, batch.events(), nanos.getAsLong());
+    batch.events().forEach(nodeMonitor::onEvent);
+    endedContainers.track(view, batch.events(), nanoTime.getAsLong());
     OverlapWarnings.log(before, view, batch.events()); // subnets that overlap a host's routes
   }
 
@@ -471,7 +474,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
     if (!(result.outcome() instanceof CommandResult.Done)) {
       NodeMonitor.SentCommand sent = result.sent();
       if (!(result.outcome() instanceof CommandResult.Refused)) {
-        nodes.onNotStored(sent);
+        nodeMonitor.onNotStored(sent);
       }
       LOG.warn("command {} for node {} failed: {}", sent.command(), sent.node(), result.outcome());
     }

@@ -43,28 +43,29 @@ final class DrainingTasks {
   }
 
   private final Map<TaskId, Waiting> waiting = new LinkedHashMap<>();
-  private final Duration timeout;
+  private final Duration confirmationTimeout;
 
   /** {@code silenceTimeout} is how long an unresponsive node may stay in load balancers. */
   DrainingTasks(Duration silenceTimeout) {
-    timeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silenceTimeout));
+    confirmationTimeout = Collections.max(List.of(MIN_CONFIRMATION_TIMEOUT, silenceTimeout));
   }
 
   /** Whether the task was taking connections and should now stop, and its service still exists. */
   static boolean mustWait(SwarmView before, SwarmView after, TaskId id) {
     Task old = before.task(id).map(Versioned::value).orElse(null);
-    Task now = after.task(id).map(Versioned::value).orElse(null);
+    Task current = after.task(id).map(Versioned::value).orElse(null);
     return old != null
-        && now != null
+        && current != null
         && old.isRunning()
         && !old.heldAddresses().isEmpty()
-        && !now.isWanted() // its desired state is no longer running
-        && after.services().containsKey(now.serviceId());
+        && !current.isWanted() // its desired state is no longer running
+        && after.services().containsKey(current.serviceId());
   }
 
   /** Holds the task until the nodes of its possible clients have applied this network version. */
   void add(TaskId task, long version, Collection<NodeId> clientNodes, Instant now) {
-    waiting.put(task, new Waiting(version, now.plus(timeout), new ArrayDeque<>(clientNodes)));
+    waiting.put(
+        task, new Waiting(version, now.plus(confirmationTimeout), new ArrayDeque<>(clientNodes)));
   }
 
   boolean isEmpty() {

@@ -39,7 +39,7 @@ final class DriverSecrets {
   private final Map<TaskId, SecretDriverCalls> calls = new HashMap<>();
 
   /** Tasks whose container has not started, and whose node has lost their secret files. */
-  private final Set<TaskId> lostSecrets = new HashSet<>();
+  private final Set<TaskId> tasksWithLostSecrets = new HashSet<>();
 
   private final Set<NodeId> nodesWithoutDrivers = new HashSet<>();
   private @Nullable TaskId delivering; // The task that deliver() is sending right now.
@@ -63,7 +63,7 @@ final class DriverSecrets {
     }
     lost.stream()
         .filter(id -> AssignmentBuilder.node(view, id).filter(node::equals).isPresent())
-        .forEach(lostSecrets::add);
+        .forEach(tasksWithLostSecrets::add);
     dropUnneeded(view);
   }
 
@@ -76,7 +76,7 @@ final class DriverSecrets {
     TaskId id = task.id();
     List<DriverSecret> secrets = SecretRequests.driverSecrets(view, task);
     if (secrets.isEmpty()) {
-      lostSecrets.remove(id);
+      tasksWithLostSecrets.remove(id);
       return Optional.of(task);
     }
     Task storedTask = taskNeedingValues(view, id).orElse(null);
@@ -113,7 +113,8 @@ final class DriverSecrets {
         .filter(
             task ->
                 task.lacksContainer()
-                    || (lostSecrets.contains(id) && TaskState.RUNNING.isAfter(task.state())));
+                    || (tasksWithLostSecrets.contains(id)
+                        && TaskState.RUNNING.isAfter(task.state())));
   }
 
   /** Resends the task through {@code send}, with all its payloads, if it still needs them. */
@@ -130,7 +131,7 @@ final class DriverSecrets {
       calls.remove(id); // If the agent misses the failure, the driver is called again.
     } else if (taskCalls != null && !task.lacksContainer()) {
       calls.remove(id);
-      lostSecrets.remove(id);
+      tasksWithLostSecrets.remove(id);
     }
   }
 
@@ -141,11 +142,11 @@ final class DriverSecrets {
         Optional.ofNullable(calls.remove(id)).ifPresent(SecretDriverCalls::cancel);
       }
     }
-    lostSecrets.removeAll(
-        lostSecrets.stream().filter(id -> taskNeedingValues(view, id).isEmpty()).toList());
+    tasksWithLostSecrets.removeAll(
+        tasksWithLostSecrets.stream().filter(id -> taskNeedingValues(view, id).isEmpty()).toList());
   }
 
-  void close() {
+  void cancelAll() {
     calls.values().forEach(SecretDriverCalls::cancel);
     calls.clear();
   }

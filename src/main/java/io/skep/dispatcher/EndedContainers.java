@@ -54,7 +54,7 @@ final class EndedContainers {
   }
 
   private void track(TaskId id, Task task, long now) {
-    if (task.status().hasLostContainer()) {
+    if (task.status().hasContainerEndedError()) {
       errorSeenAt.putIfAbsent(id, now);
     } else {
       errorSeenAt.remove(id);
@@ -63,14 +63,14 @@ final class EndedContainers {
 
   /** Returns the new statuses to store; {@code findings} says by task ID if the container runs. */
   Map<TaskId, TaskStatus> statusChanges(
-      SwarmView view, Map<String, Liveness> findings, long now, Instant time) {
+      SwarmView view, Map<String, Liveness> findings, long now, Instant wallTime) {
     Map<TaskId, TaskStatus> changes = new HashMap<>();
     errorSeenAt.forEach(
-        (id, first) ->
+        (id, seenAt) ->
             view.task(id)
                 .map(Versioned::value)
-                .filter(task -> now - first >= exitCodeTimeout(task).toNanos())
-                .ifPresent(task -> changes.put(id, finalStatus(task, time))));
+                .filter(task -> now - seenAt >= exitCodeTimeout(task).toNanos())
+                .ifPresent(task -> changes.put(id, finalStatus(task, wallTime))));
     findings.forEach(
         (taskId, finding) -> {
           TaskId id = new TaskId(taskId);
@@ -78,10 +78,10 @@ final class EndedContainers {
           if (status == null || status.state() != TaskState.RUNNING || status.wasStoppedByUser()) {
             return;
           }
-          if (finding == Liveness.ENDED && !status.hasLostContainer()) {
-            changes.put(id, status.withError(time, TaskStatus.CONTAINER_ENDED));
-          } else if (finding == Liveness.RUNNING && status.hasLostContainer()) {
-            changes.put(id, status.withError(time, null));
+          if (finding == Liveness.ENDED && !status.hasContainerEndedError()) {
+            changes.put(id, status.withError(wallTime, TaskStatus.CONTAINER_ENDED));
+          } else if (finding == Liveness.RUNNING && status.hasContainerEndedError()) {
+            changes.put(id, status.withError(wallTime, null));
           }
         });
     return changes;
@@ -91,7 +91,7 @@ final class EndedContainers {
   static long causeIndex(SwarmView view, TaskId id) {
     Versioned<Task> task = view.task(id).orElseThrow();
     NodeId node = task.value().nodeId();
-    return node == null || task.value().status().hasLostContainer()
+    return node == null || task.value().status().hasContainerEndedError()
         ? task.index()
         : view.node(node).map(Versioned::index).orElse(task.index());
   }
@@ -109,7 +109,7 @@ final class EndedContainers {
         : longWait;
   }
 
-  private static TaskStatus finalStatus(Task task, Instant time) {
+  private static TaskStatus finalStatus(Task task, Instant wallTime) {
     ContainerStatus previous = task.status().containerStatus();
     ContainerStatus container =
         previous == null
@@ -117,8 +117,8 @@ final class EndedContainers {
             : new ContainerStatus(
                 previous.containerId(), 0, 0, previous.remoteVolumes(), previous.keptVolumes());
     return !task.isWanted()
-        ? new TaskStatus(time, TaskState.SHUTDOWN, "shutdown", null, container, null)
+        ? new TaskStatus(wallTime, TaskState.SHUTDOWN, "shutdown", null, container, null)
         : new TaskStatus(
-            time, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST_MESSAGE, container, null);
+            wallTime, TaskState.FAILED, TaskStatus.INTERRUPTED, LOST_MESSAGE, container, null);
   }
 }

@@ -115,7 +115,7 @@ final class FailureDetector {
   private Frame.Pace pace = Frame.Pace.NORMAL;
 
   /** When an inherited node last registered with this leader. */
-  private long lastArrivalAt;
+  private long lastRegisteredAt;
 
   FailureDetector(FailureDetectorSettings settings, long now) {
     this.settings = settings;
@@ -124,7 +124,7 @@ final class FailureDetector {
         new NodeDownLimiter(
             settings.quiet() == null ? settings.slowInterval() : Duration.ZERO, now);
     this.lastCheckAt = now;
-    this.lastArrivalAt = now;
+    this.lastRegisteredAt = now;
   }
 
   /** Starts to watch a node that has no session yet, and gives it time to register. */
@@ -152,7 +152,7 @@ final class FailureDetector {
     state.unregistered = false;
     if (state.inherited) {
       state.inherited = false;
-      lastArrivalAt = now;
+      lastRegisteredAt = now;
     }
     state.absence = null;
     state.reportedSilent = false;
@@ -220,7 +220,7 @@ final class FailureDetector {
     if (state.heldSince == null) {
       state.heldSince = now;
     }
-    long left = recentFailures.holdTime(times).toNanos() - (now - state.heldSince);
+    long left = recentFailures.backoff(times).toNanos() - (now - state.heldSince);
     return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
   }
 
@@ -243,7 +243,7 @@ final class FailureDetector {
     discountStall(now);
     failing.clear();
     List<Transition> transitions = new ArrayList<>();
-    Map<NodeId, Transition> due = new HashMap<>();
+    Map<NodeId, Transition> timedOut = new HashMap<>();
     int silentCount = 0;
     for (Map.Entry<NodeId, Watched> each : watched.entrySet()) {
       NodeId node = each.getKey();
@@ -257,22 +257,23 @@ final class FailureDetector {
       Transition transition =
           state.absence != null
               ? checkAway(node, state, state.absence, signs, now, period)
-              : checkPresent(node, state, signs, now, period);
+              : checkNotAway(node, state, signs, now, period);
       if (transition != null && transition.stage() == Stage.DOWN) {
-        due.put(node, transition);
+        timedOut.put(node, transition);
       } else if (transition != null) {
         transitions.add(transition);
       }
-      silentCount += state.reportedSilent || state.absence != null || due.containsKey(node) ? 1 : 0;
+      silentCount +=
+          state.reportedSilent || state.absence != null || timedOut.containsKey(node) ? 1 : 0;
     }
     // While most nodes are silent, only a batch goes down per interval; the rest wait as silent.
     for (NodeId node :
-        downLimiter.admit(List.copyOf(due.keySet()), silentCount, watched.size(), now)) {
+        downLimiter.admit(List.copyOf(timedOut.keySet()), silentCount, watched.size(), now)) {
       watched.remove(node);
       recentFailures.add(node, now);
-      transitions.add(Objects.requireNonNull(due.remove(node)));
+      transitions.add(Objects.requireNonNull(timedOut.remove(node)));
     }
-    for (NodeId deferred : due.keySet()) {
+    for (NodeId deferred : timedOut.keySet()) {
       Watched state = Objects.requireNonNull(watched.get(deferred));
       if (!state.reportedSilent && state.absence == null) {
         transitions.add(markSilent(deferred, state));
@@ -286,7 +287,7 @@ final class FailureDetector {
     return new Transition(node, Stage.SILENT, NodeStatus.SILENT);
   }
 
-  private @Nullable Transition checkPresent(
+  private @Nullable Transition checkNotAway(
       NodeId node, Watched state, LifeSigns signs, long now, Duration period) {
     String reason = downReason(state, now, signs.unreachable().contains(node), period);
     if (state.reportedSilent) {
@@ -410,7 +411,9 @@ final class FailureDetector {
       }
     }
     long counted =
-        state.inherited && !unreachable ? Math.min(silentNanos, now - lastArrivalAt) : silentNanos;
+        state.inherited && !unreachable
+            ? Math.min(silentNanos, now - lastRegisteredAt)
+            : silentNanos;
     // If gossip or a probe confirms the failure, one missed slow heartbeat is enough.
     long timeout =
         unreachable && !state.unregistered

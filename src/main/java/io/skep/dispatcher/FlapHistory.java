@@ -43,7 +43,7 @@ final class FlapHistory {
   }
 
   /** Returns how long a node must stay healthy after this many failures (two or more). */
-  Duration holdTime(int failureCount) {
+  Duration backoff(int failureCount) {
     Duration wait =
         settings.initialHold().multipliedBy(1L << Math.min(failureCount - 2, MAX_FAILURES));
     return wait.compareTo(settings.maxHold()) < 0 ? wait : settings.maxHold();

@@ -22,7 +22,7 @@ record LogWindow(TaskId containerOwner, LogOptions options) {
     TaskId owner = containers.containerOwner(id);
     Optional<Task> task = view.task(id).map(Versioned::value);
     Optional<Instant> begin =
-        task.flatMap(containers::containerDonor)
+        task.flatMap(containers::taskToReuse)
             .filter(previous -> containers.containerOwner(previous.id()).equals(owner))
             .flatMap(previous -> endTime(previous.task()))
             .map(time -> time.plusNanos(1));

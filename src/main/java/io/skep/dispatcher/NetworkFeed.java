@@ -108,7 +108,7 @@ public final class NetworkFeed {
           NodeId node = new NodeId(id);
           Optional<Peer> oldPeer = peer(before, node);
           Optional<Peer> newPeer = peer(after, node);
-          builder.add(id, oldPeer, newPeer, builder.nodes::add);
+          builder.addIfChanged(id, oldPeer, newPeer, builder.nodes::add);
           if (!oldPeer.map(Peer::name).equals(newPeer.map(Peer::name))) {
             tasks.addAll(after.tasksOn(node)); // Task host names may contain the node's name.
           }
@@ -171,18 +171,20 @@ public final class NetworkFeed {
       }
     }
     for (NetworkId id : networks) {
-      builder.add(
+      builder.addIfChanged(
           id.value(), overlayNetwork(before, id), overlayNetwork(after, id), builder.networks::add);
-      builder.containers(containers(before, id), containers(after, id));
+      builder.addChangedContainers(containers(before, id), containers(after, id));
     }
     services.forEach(
         id ->
-            builder.add(
+            builder.addIfChanged(
                 id.value(), service(before, id), service(after, id), builder.services::add));
     // Unhealthy tasks of a Compose service get traffic while it has no healthy task.
     tasks.addAll(UnreadyTasks.affectedBy(before, after, tasks));
     tasks.forEach(
-        id -> builder.add(id.value(), task(before, id), task(after, id), builder.tasks::add));
+        id ->
+            builder.addIfChanged(
+                id.value(), task(before, id), task(after, id), builder.tasks::add));
     return builder.build(after, false);
   }
 
@@ -199,15 +201,15 @@ public final class NetworkFeed {
     final List<TaskEndpoint> tasks = new ArrayList<>();
     final List<String> removed = new ArrayList<>();
 
-    <T> void add(String id, Optional<T> before, Optional<T> after, Consumer<T> changed) {
+    <T> void addIfChanged(String id, Optional<T> before, Optional<T> after, Consumer<T> onChanged) {
       if (before.isPresent() && after.isEmpty()) {
         removed.add(id);
       } else if (!before.equals(after)) {
-        after.ifPresent(changed);
+        after.ifPresent(onChanged);
       }
     }
 
-    void containers(List<TaskEndpoint> before, List<TaskEndpoint> after) {
+    void addChangedContainers(List<TaskEndpoint> before, List<TaskEndpoint> after) {
       Map<String, TaskEndpoint> gone = new LinkedHashMap<>();
       before.forEach(each -> gone.put(each.id(), each));
       for (TaskEndpoint each : after) {

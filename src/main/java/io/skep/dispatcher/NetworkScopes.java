@@ -66,8 +66,8 @@ final class NetworkScopes {
     this.smallSwarmSize = smallSwarmSize;
   }
 
-  static NetworkScopes of(NetworkUpdate all, int smallSwarmSize) {
-    return new NetworkScopes(smallSwarmSize).with(all);
+  static NetworkScopes of(NetworkUpdate fullState, int smallSwarmSize) {
+    return new NetworkScopes(smallSwarmSize).with(fullState);
   }
 
   NetworkScopes with(NetworkUpdate changes) {

@@ -76,7 +76,7 @@ final class NodeMonitor {
   }
 
   /** Gives nodes that were up under the last leader time to register; down nodes stay down. */
-  void takeOver(SwarmView view) {
+  void onBecameLeader(SwarmView view) {
     view.nodes()
         .forEach(
             (id, node) -> {
@@ -127,16 +127,16 @@ final class NodeMonitor {
     }
     long now = nanoTime.getAsLong();
     failureDetector.recordMessage(node, now);
-    Node known = view.node(node).map(Versioned::value).orElse(null);
-    if (known == null || known.isReady() || leaving.contains(node)) {
+    Node stored = view.node(node).map(Versioned::value).orElse(null);
+    if (stored == null || stored.isReady() || leaving.contains(node)) {
       return;
     }
     // Only a down node is held back. Any other node still has its tasks, and would lose them.
-    Duration hold = known.isDown() ? failureDetector.remainingHold(node, now) : Duration.ZERO;
+    Duration hold = stored.isDown() ? failureDetector.remainingHold(node, now) : Duration.ZERO;
     if (hold.isZero()) {
       failureDetector.endHold(node);
       setStatus(node, Principal.node(node), cause, NodeState.READY, null);
-    } else if (!isHeldForFlapping(known)) {
+    } else if (!isHeldForFlapping(stored)) {
       setStatus(
           node, Principal.system("dispatcher"), cause, NodeState.DOWN, flappingMessage(node, hold));
     }
@@ -227,9 +227,9 @@ final class NodeMonitor {
   void check(SwarmView view, LifeSigns signs) {
     // Heartbeats are less frequent in a large swarm.
     failureDetector.setHeartbeatPace(Frame.Pace.forNodeCount(view.nodes().size()));
-    Predicate<NodeId> mayReturn = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
+    Predicate<NodeId> willRestart = signs.onlyDaemonGone().and(node -> !leaving.contains(node));
     LifeSigns adjusted =
-        new LifeSigns(signs.unreachable(), signs.hostAnswers(), mayReturn, signs.rebooted());
+        new LifeSigns(signs.unreachable(), signs.hostAnswers(), willRestart, signs.rebooted());
     for (FailureDetector.Transition transition :
         failureDetector.check(nanoTime.getAsLong(), adjusted, heartbeatPeriod(view))) {
       Node node = view.node(transition.node()).map(Versioned::value).orElse(null);

@@ -107,7 +107,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
         .onMessage(Send.class, message -> onSend(message.frame()))
         .onMessage(End.class, end -> end(end.reason()))
         .onMessage(Tick.class, this::onTick)
-        .onSignal(PostStop.class, signal -> closed())
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
@@ -306,7 +306,7 @@ final class RemoteAgent extends AbstractBehavior<AgentMessage> {
     return Behaviors.stopped();
   }
 
-  private Behavior<AgentMessage> closed() {
+  private Behavior<AgentMessage> onPostStop() {
     out.end();
     return this;
   }

@@ -137,9 +137,9 @@ final class ScopedChanges {
   }
 
   /** Marks the contents of networks that the task's node is in on only one side of the change. */
-  private void markNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes other) {
+  private void markNetworks(TaskEndpoint task, NetworkScopes inside, NetworkScopes outside) {
     for (String network : task.addresses().keySet()) {
-      if (!other.isIn(task.node(), network)
+      if (!outside.isIn(task.node(), network)
           && membershipChanges.add(List.of(task.node(), network))) {
         dirtyEndpointsOf(task.node()).addAll(inside.endpointsIn(network));
         if (after.isLarge()) {

@@ -55,9 +55,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
   public sealed interface Message {}
 
   /** The dispatcher is the actor that sends tasks to agents. */
-  public record Lead(ActorRef<DispatcherMessage> dispatcher) implements Message {}
+  public record BecomeLeader(ActorRef<DispatcherMessage> dispatcher) implements Message {}
 
-  public record Follow() implements Message {}
+  public record BecomeFollower() implements Message {}
 
   /** The managers and the leader, as far as this node knows them. */
   public record ManagersChanged(Frame.Managers managers) implements Message {}
@@ -89,7 +89,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
 
   private record Ended(NodeId node, ActorRef<AgentMessage> session) implements Message {}
 
-  private record Changed(SwarmView view, List<LoggedEvent> events) implements Message {}
+  private record ViewChanged(SwarmView view, List<LoggedEvent> events) implements Message {}
 
   private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(5);
 
@@ -125,13 +125,13 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     this.listener =
         ViewListener.of(
             EnumSet.of(EntityKind.NODE, EntityKind.SWARM),
-            (view, events) -> context.getSelf().tell(new Changed(view, events)));
+            (view, events) -> context.getSelf().tell(new ViewChanged(view, events)));
     this.pace = Frame.Pace.forNodeCount(live.addListener(listener).nodes().size());
     this.policyFingerprint = PolicyFingerprint.of(live);
     this.hasCells = live.current().nodes().size() > GossipCells.MAX_CELL_WORKERS;
   }
 
-  /** Creates the actor, which acts as a follower until it receives {@link Lead}. */
+  /** Creates the actor, which acts as a follower until it receives {@link BecomeLeader}. */
   public static Behavior<Message> create(
       NodeId self, LiveView live, SessionSettings settings, GossipCells cells) {
     return Behaviors.setup(
@@ -172,17 +172,17 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
         .onMessage(Open.class, this::open)
         .onMessage(CheckSession.class, this::checkSession)
         .onMessage(GossipReport.class, this::onGossipReport)
-        .onMessage(NodeUnhealthy.class, this::unwell)
-        .onMessage(Ended.class, this::ended)
+        .onMessage(NodeUnhealthy.class, this::onNodeUnhealthy)
+        .onMessage(Ended.class, this::onEnded)
         .onMessage(RequestAdmission.class, this::admit)
         .onMessage(RegistrationDone.class, done -> onRegistrationDone(done.session()))
-        .onMessage(Lead.class, this::lead)
-        .onMessage(Follow.class, follow -> follow())
+        .onMessage(BecomeLeader.class, this::lead)
+        .onMessage(BecomeFollower.class, follow -> follow())
         .onMessage(ManagersChanged.class, this::onManagersChanged)
-        .onMessage(Clocks.class, this::clocks)
+        .onMessage(Clocks.class, this::onClocks)
         .onMessage(SendFrame.class, this::onSendFrame)
         .onMessage(Ask.class, this::ask)
-        .onMessage(Changed.class, this::changed)
+        .onMessage(ViewChanged.class, this::onViewChanged)
         .onSignal(PostStop.class, signal -> stopped())
         .build();
   }
@@ -297,9 +297,9 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> unwell(NodeUnhealthy unwell) {
-    if (dispatcher != null && unwell.session().equals(sessions.get(unwell.node()))) {
-      dispatcher.tell(new DispatcherMessage.Unhealthy(unwell.node(), unwell.conditions()));
+  private Behavior<Message> onNodeUnhealthy(NodeUnhealthy report) {
+    if (dispatcher != null && report.session().equals(sessions.get(report.node()))) {
+      dispatcher.tell(new DispatcherMessage.Unhealthy(report.node(), report.conditions()));
     }
     return this;
   }
@@ -317,7 +317,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return role == null ? "" : role;
   }
 
-  private Behavior<Message> ended(Ended ended) {
+  private Behavior<Message> onEnded(Ended ended) {
     if (sessions.remove(ended.node(), ended.session())) {
       holders.closed(ended.node());
       cells.forget(ended.node()).forEach(this::sendManagersAndCell);
@@ -351,7 +351,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> lead(Lead lead) {
+  private Behavior<Message> lead(BecomeLeader lead) {
     dispatcher = lead.dispatcher();
     registrationLimiter.clear();
     sessions.forEach(
@@ -383,7 +383,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> clocks(Clocks message) {
+  private Behavior<Message> onClocks(Clocks message) {
     clocks = message.clocks();
     sessions.values().forEach(session -> session.tell(new Send(message.clocks())));
     return this;
@@ -409,7 +409,7 @@ public final class SessionServer extends AbstractBehavior<SessionServer.Message>
     return this;
   }
 
-  private Behavior<Message> changed(Changed changed) {
+  private Behavior<Message> onViewChanged(ViewChanged changed) {
     Frame.Pace next = Frame.Pace.forNodeCount(changed.view().nodes().size());
     if (!next.equals(pace)) {
       pace = next;

@@ -53,7 +53,7 @@ final class UnreadyTasks {
     ContainerStatus container = task.status().containerStatus();
     return task.isRunnable()
         && !task.isServing()
-        && !task.status().hasLostContainer()
+        && !task.status().hasContainerEndedError()
         && container != null
         && container.pid() != 0
         && ComposeService.hasComposeBehaviour(task.spec());

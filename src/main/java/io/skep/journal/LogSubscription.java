@@ -16,14 +16,14 @@ public final class LogSubscription implements EventLog.Subscription {
   private final EventListener listener;
   private final Consumer<LogSubscription> onEnded;
   private final Thread thread;
-  private long position;
+  private long lastIndex;
   private volatile boolean closed;
 
   /** {@code onEnded} is called when the subscription has ended for any reason. */
   public LogSubscription(
       EventLog log, long afterIndex, EventListener listener, Consumer<LogSubscription> onEnded) {
     this.log = log;
-    this.position = afterIndex;
+    this.lastIndex = afterIndex;
     this.listener = listener;
     this.onEnded = onEnded;
     this.thread = Thread.ofPlatform().daemon().name("skep-log-follower").unstarted(this::follow);
@@ -53,12 +53,12 @@ public final class LogSubscription implements EventLog.Subscription {
       while (!closed) {
         var events = readNext();
         if (!events.isEmpty() && tryDeliver(events)) {
-          position = events.getLast().index();
+          lastIndex = events.getLast().index();
         }
       }
     } catch (RuntimeException e) {
       if (!closed) {
-        LOG.error("a log subscription failed after event {} and was ended", position, e);
+        LOG.error("a log subscription failed after event {} and was ended", lastIndex, e);
       }
     } finally {
       onEnded.accept(this);
@@ -70,7 +70,7 @@ public final class LogSubscription implements EventLog.Subscription {
       listener.onEvents(events);
       return true;
     } catch (JournalUnavailableException e) {
-      LOG.debug("the events after {} cannot be handled yet, will retry", position, e);
+      LOG.debug("the events after {} cannot be handled yet, will retry", lastIndex, e);
       LockSupport.parkNanos(this, RETRY_NANOS);
       return false;
     }
@@ -79,13 +79,13 @@ public final class LogSubscription implements EventLog.Subscription {
   /** Reads the next events. Waits if there are none, and may then return an empty list. */
   private List<StoredEvent> readNext() {
     try {
-      var events = log.read(position, BATCH_SIZE);
+      var events = log.read(lastIndex, BATCH_SIZE);
       if (events.isEmpty()) {
         LockSupport.park(this);
       }
       return events;
     } catch (JournalUnavailableException e) {
-      LOG.debug("the log cannot be read after event {}, will retry", position, e);
+      LOG.debug("the log cannot be read after event {}, will retry", lastIndex, e);
       LockSupport.parkNanos(this, RETRY_NANOS);
       return List.of();
     }

@@ -107,7 +107,7 @@ public final class Duties {
       Optional<AutomationSources> automation,
       SecretDrivers secretDrivers,
       Leases leases,
-      VolumeDrivers drivers,
+      VolumeDrivers volumeDrivers,
       LoginCheck logins) {
     /** No-op dependencies, for a manager that runs without a daemon. */
     public static final DaemonContext NONE =
@@ -145,7 +145,7 @@ public final class Duties {
     all.add(refusals(term, manager));
     all.add(retention(term, manager));
     all.add(webhooks(term, manager));
-    all.add(lastOutput(manager));
+    all.add(failedOutput(manager));
     all.add(packetSizes(term, manager));
     all.add(nodeWork("pulls-ahead", term, manager, () -> List.of(new ImagePrefetcher())));
     // moves local volumes between nodes
@@ -160,7 +160,7 @@ public final class Duties {
         Duty.of(
             "local-volumes",
             _ -> ThreadedDuty.of(failed -> VolumeWatch.start(term, manager.questions(), failed))));
-    manager.trail().ifPresent(config -> all.add(trail(term, manager, config)));
+    manager.trail().ifPresent(config -> all.add(auditTrail(term, manager, config)));
     if (!manager.discovery().isEmpty()) {
       all.add(discovery(term, manager));
     }
@@ -271,7 +271,10 @@ public final class Duties {
         "volume-drivers",
         _ ->
             VolumeCaller.create(
-                term, daemon.drivers(), manager.questions(), manager.journal()::lastIndexIfLeader));
+                term,
+                daemon.volumeDrivers(),
+                manager.questions(),
+                manager.journal()::lastIndexIfLeader));
   }
 
   private static Duty<?> managers(Term term, ManagerContext manager) {
@@ -359,7 +362,7 @@ public final class Duties {
                 }));
   }
 
-  private static Duty<?> lastOutput(ManagerContext manager) {
+  private static Duty<?> failedOutput(ManagerContext manager) {
     return Duty.of(
         "last-output",
         _ ->
@@ -371,7 +374,7 @@ public final class Duties {
                 }));
   }
 
-  private static Duty<?> trail(Term term, ManagerContext manager, AuditTrailConfig config) {
+  private static Duty<?> auditTrail(Term term, ManagerContext manager, AuditTrailConfig config) {
     return Duty.of(
         "trail",
         report ->

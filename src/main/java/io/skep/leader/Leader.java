@@ -26,7 +26,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
 
   public sealed interface Message {}
 
-  public record Lead(long term) implements Message {}
+  public record BecameLeader(long term) implements Message {}
 
   /** This node is no longer the leader in this term. */
   public record StepDown(long term) implements Message {}
@@ -82,7 +82,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
   @Override
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Lead.class, this::lead)
+        .onMessage(BecameLeader.class, this::lead)
         .onMessage(StepDown.class, this::stepDown)
         .onMessage(Shutdown.class, this::shutDown)
         .onMessage(Restart.class, restart -> startTerm())
@@ -91,7 +91,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
         .build();
   }
 
-  private Behavior<Message> lead(Lead message) {
+  private Behavior<Message> lead(BecameLeader message) {
     if (message.term() > leaderTerm && shutdown == null) {
       leaderTerm = message.term();
       endTerm();
@@ -124,7 +124,7 @@ public final class Leader extends AbstractBehavior<Leader.Message> {
       long term = leaderTerm;
       settlingTerm = term;
       getContext()
-          .pipeToSelf(writes.settled(), (seen, failure) -> new WritesSettled(term, failure));
+          .pipeToSelf(writes.settled(), (ignored, failure) -> new WritesSettled(term, failure));
     }
     return this;
   }

@@ -95,7 +95,7 @@ public final class TermActors {
     Settings settings = dependencies.settings();
     SwarmJournal journal = dependencies.journal();
     PendingResults pendingResults = new PendingResults();
-    CreationFastPath firstWrites = new CreationFastPath(journal::writeFirstEvents);
+    CreationFastPath fastPath = new CreationFastPath(journal::writeFirstEvents);
     ActorRef<EntityRouter.Message> router =
         context.spawn(
             EntityRouter.create(
@@ -104,13 +104,13 @@ public final class TermActors {
                 pendingResults,
                 new InitialEntityStates(
                     view, journal.log()::lastIndex, journal.log()::isPartlyArchived),
-                firstWrites),
+                fastPath),
             "entities",
             DispatcherSelector.fromConfig("skep-entities-dispatcher"));
     context.watch(router);
     return EntityCommands.withoutTimeout(
         router,
-        firstWrites,
+        fastPath,
         pendingResults,
         new CommandContext(
             view,

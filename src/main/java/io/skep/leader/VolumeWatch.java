@@ -117,7 +117,7 @@ final class VolumeWatch implements ViewListener {
                       view.shared()
                           .localVolumes()
                           .namesByService()
-                          .containsKey(OneOffNames.originName(task.serviceName())))
+                          .containsKey(OneOffNames.realServiceName(task.serviceName())))
               .filter(task -> task.status().isWaiting() || task.state().isAfter(TaskState.READY))
               .flatMap(task -> Stream.ofNullable(task.nodeId()));
       case NodeEvent.NodeStatusChanged _ -> Stream.of(new NodeId(logged.id()));

@@ -15,7 +15,7 @@ record DataPlacementCheck(List<String> warnings, List<String> refusals) {
     for (ImportStep step : steps) {
       Inventory.Service service = source.services().get(step.name());
       if (service != null && step.work() instanceof ImportStep.CreateService) {
-        check.add(step.name(), services.slotHosts(service));
+        check.add(step.name(), services.replicaDataHosts(service));
       }
     }
     return check;

@@ -113,15 +113,15 @@ public record ImportPlan(
   }
 
   /** Plans to copy an old node's labels and availability to the Skep node of that host name. */
-  private ImportStep nodeStep(Inventory.Node old) {
-    String name = old.hostname();
+  private ImportStep nodeStep(Inventory.Node sourceNode) {
+    String name = sourceNode.hostname();
     boolean isWholeSwarm = scope instanceof ImportScope.WholeSwarm;
-    List<Inventory.Node> found =
-        target.nodesUp().stream().filter(node -> node.hostname().equals(name)).toList();
-    if (isWholeSwarm && old.down() && source.isHostUp(name)) {
+    List<Inventory.Node> sameHostNodes =
+        target.nodesUp().stream().filter(targetNode -> targetNode.hostname().equals(name)).toList();
+    if (isWholeSwarm && sourceNode.down() && source.isHostUp(name)) {
       return ImportStep.withoutWork(Action.SKIP, NODE, name, "is an earlier node of that host");
     }
-    if (found.isEmpty() && !isWholeSwarm && lastManager(source).equals(Optional.of(name))) {
+    if (sameHostNodes.isEmpty() && !isWholeSwarm && lastManager(source).equals(Optional.of(name))) {
       return ImportStep.withoutWork(
           Action.WAIT,
           NODE,
@@ -129,23 +129,26 @@ public record ImportPlan(
           "has not joined yet; it is the last manager, so all that is not copied is lost when it"
               + " leaves");
     }
-    if (found.size() != 1) {
-      String why = found.isEmpty() ? "has not joined yet" : "several nodes have this name";
+    if (sameHostNodes.size() != 1) {
+      String why = sameHostNodes.isEmpty() ? "has not joined yet" : "several nodes have this name";
       return ImportStep.withoutWork(Action.WAIT, NODE, name, why);
     }
-    Inventory.Node node = found.getFirst();
+    Inventory.Node targetNode = sameHostNodes.getFirst();
     boolean isJoining =
         isWholeSwarm
-            && node.availability().equals(JOIN_AVAILABILITY)
-            && !old.availability().equals(JOIN_AVAILABILITY);
-    return !isJoining && node.labels().keySet().containsAll(old.labels().keySet())
+            && targetNode.availability().equals(JOIN_AVAILABILITY)
+            && !sourceNode.availability().equals(JOIN_AVAILABILITY);
+    return !isJoining && targetNode.labels().keySet().containsAll(sourceNode.labels().keySet())
         ? ImportStep.withoutWork(Action.KEEP, NODE, name, "has all labels")
         : new ImportStep(
             Action.LABEL,
             NODE,
             name,
             "",
-            new LabelNode(node.id(), old.labels(), isJoining ? old.availability() : null));
+            new LabelNode(
+                targetNode.id(),
+                sourceNode.labels(),
+                isJoining ? sourceNode.availability() : null));
   }
 
   private ImportStep secretStep(String name, PayloadSpec spec) {

@@ -96,7 +96,7 @@ public record Inventory(
     }
 
     /** Whether it has had tasks and the swarm starts no more, as after a one-shot command. */
-    boolean hasEnded() {
+    boolean hasEndedForGood() {
       return !tasks.isEmpty() && mayStopRestarting() && liveSlots() == 0;
     }
 

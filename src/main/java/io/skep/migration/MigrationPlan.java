@@ -77,7 +77,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
         .flatMap(
             each ->
                 new RestartCheck(source, each.getKey(), each.getValue())
-                        .refusal(services.slotHosts(each.getValue()))
+                        .refusal(services.replicaDataHosts(each.getValue()))
                         .map(why -> "service " + each.getKey() + " " + why)
                         .stream())
         .toList();
@@ -129,7 +129,8 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
   private static Optional<String> refusal(ImportStep step, Inventory source) {
     Optional<String> why =
         switch (step.work()) {
-          case ImportStep.CreateService(ServiceSpec spec) -> fault(spec).map(SpecFault::message);
+          case ImportStep.CreateService(ServiceSpec spec) ->
+              validationError(spec).map(SpecFault::message);
           case ImportStep.CreateNetwork(NetworkSpec spec) ->
               NetworkSpecs.validate(spec).map(SpecFault::message);
           case null, default -> Optional.empty();
@@ -149,7 +150,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
     return why.map(message -> step.kind() + " " + step.name() + ": " + message);
   }
 
-  private static Optional<SpecFault> fault(ServiceSpec spec) {
+  private static Optional<SpecFault> validationError(ServiceSpec spec) {
     return ServiceSpecs.validateSyntax(spec)
         .or(
             () ->
@@ -173,7 +174,7 @@ public record MigrationPlan(List<ImportStep> steps, List<String> warnings, List<
         services(
             source,
             it ->
-                !it.hasEnded()
+                !it.hasEndedForGood()
                     && !it.hasPartlyEnded()
                     && it.runningCount() < it.spec().replicas().orElse(0L)));
     addWarning(

@@ -31,7 +31,7 @@ public final class MigrationSteps {
   }
 
   /** The steps of {@code skep migrate join}, in their order. */
-  public enum Join {
+  public enum JoinStep {
     AWAIT_MANAGER, // until the first manager runs Skep
     RECORD_LEAVING,
     LEAVE_DOCKER,
@@ -60,10 +60,10 @@ public final class MigrationSteps {
   /** Returns the remaining start steps; none if the host is returning to Docker Swarm. */
   public static List<StartStep> start(Stage stage) {
     return switch (stage) {
-      case PLANNED -> from(StartStep.AWAIT_HOSTS);
-      case PAUSING -> from(StartStep.PAUSE_DOCKER);
-      case STOPPING -> from(StartStep.STOP_TASKS);
-      case LEAVING -> from(StartStep.LEAVE_DOCKER);
+      case PLANNED -> stepsFrom(StartStep.AWAIT_HOSTS);
+      case PAUSING -> stepsFrom(StartStep.PAUSE_DOCKER);
+      case STOPPING -> stepsFrom(StartStep.STOP_TASKS);
+      case LEAVING -> stepsFrom(StartStep.LEAVE_DOCKER);
       case MOVED -> // the host is in Skep, and the command is run again
           List.of(
               StartStep.LEAVE_DOCKER,
@@ -74,18 +74,18 @@ public final class MigrationSteps {
     };
   }
 
-  private static List<StartStep> from(StartStep first) {
+  private static List<StartStep> stepsFrom(StartStep first) {
     return EnumSet.range(first, StartStep.COMPLETE).stream()
         .filter(step -> step != StartStep.LABEL_NODES)
         .toList();
   }
 
   /** Returns the remaining join steps; none if the host is returning to Docker Swarm. */
-  public static List<Join> join(Stage stage) {
+  public static List<JoinStep> join(Stage stage) {
 
     return switch (stage) {
-      case PLANNED -> List.of(Join.values());
-      case LEAVING, MOVED -> List.copyOf(EnumSet.range(Join.LEAVE_DOCKER, Join.COMPLETE));
+      case PLANNED -> List.of(JoinStep.values());
+      case LEAVING, MOVED -> List.copyOf(EnumSet.range(JoinStep.LEAVE_DOCKER, JoinStep.COMPLETE));
       case PAUSING, STOPPING, RETURNING, RETURNED -> List.of();
     };
   }

@@ -50,7 +50,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
             && eligibleNodes()
                 .anyMatch(
                     node ->
-                        service.hasEnded()
+                        service.hasEndedForGood()
                             ? hasExhaustedAttempts(node)
                             : tasksOn(node).noneMatch(Inventory.Task::isLive));
     boolean dependsOnSlotNumbers =
@@ -80,7 +80,7 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
 
   /** Refuses tasks that run where no new task could start, such as on a paused node. */
   private Optional<String> placementProblem(SlotHosts slots) {
-    List<Inventory.Node> hosts =
+    List<Inventory.Node> hostOfEachTask =
         service.tasks().stream()
             .filter(Inventory.Task::runs)
             .flatMap(task -> source.node(task.node()).stream())
@@ -92,24 +92,29 @@ record RestartCheck(Inventory source, String name, Inventory.Service service) {
         service.spec().isGlobal()
             || (!slots.localDataMounts().isEmpty()
                 && !(DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely));
-    long perNode =
-        placement().map(Placement::maxReplicas).filter(max -> max > 0).orElse((long) hosts.size());
+    long nodeLimit =
+        placement()
+            .map(Placement::maxReplicas)
+            .filter(maxPerNode -> maxPerNode > 0)
+            .orElse((long) hostOfEachTask.size());
     if (service.ports().stream()
         .anyMatch(port -> "host".equals(port.publishMode()) && port.publishedPort() > 0)) {
-      perNode = 1;
+      nodeLimit = 1;
     }
-    long max = perNode;
+    long maxPerNode = nodeLimit;
     boolean fits =
         isTiedToNodes
-            ? hosts.stream()
+            ? hostOfEachTask.stream()
                 .allMatch(
-                    node -> eligible.contains(node) && Collections.frequency(hosts, node) <= max)
-            : hosts.size() <= max * eligible.size();
+                    node ->
+                        eligible.contains(node)
+                            && Collections.frequency(hostOfEachTask, node) <= maxPerNode)
+            : hostOfEachTask.size() <= maxPerNode * eligible.size();
     if (fits) {
       return Optional.empty();
     }
     return Optional.of(
-        hosts.stream()
+        hostOfEachTask.stream()
             .filter(node -> !node.availability().equals("active"))
             .findFirst()
             .map(

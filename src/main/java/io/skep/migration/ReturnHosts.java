@@ -42,10 +42,10 @@ public record ReturnHosts(
   /** Finds the hosts of a service's slots, and records the problems of those that will run. */
   private void add(String service, SlotHosts slots, SkepState skep) {
     ServiceSpec spec = slots.service().spec();
-    SortedMap<Long, String> before = slots.hosts(FoundData.EMPTY);
-    slots.slots().forEach(number -> before.putIfAbsent(number, SlotHosts.UNKNOWN));
+    SortedMap<Long, String> previousHosts = slots.hosts(FoundData.EMPTY);
+    slots.slots().forEach(number -> previousHosts.putIfAbsent(number, SlotHosts.UNKNOWN));
     SortedMap<Long, String> hosts = new TreeMap<>();
-    before.forEach(
+    previousHosts.forEach(
         (number, previousHost) -> {
           Slot slot = new Slot(service, number, previousHost, slots, skep);
           String host = slot.host();
@@ -100,7 +100,7 @@ public record ReturnHosts(
     private List<ListedVolume> volumes() {
       List<ListedVolume> mounted =
           skep.volumes().stream()
-              .filter(it -> saved.mounts(number, it.node().name(), it.name()))
+              .filter(it -> saved.mountsVolume(number, it.node().name(), it.name()))
               .toList();
       ListedVolume.User user = new ListedVolume.User(service, number);
       List<ListedVolume> used = mounted.stream().filter(it -> it.users().contains(user)).toList();

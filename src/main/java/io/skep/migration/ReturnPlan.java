@@ -45,7 +45,7 @@ public record ReturnPlan(
       Inventory saved, ImportScope.WholeSwarm scope, Inventory docker, Map<String, String> doubts) {
     ReturnPlan plan =
         new ReturnPlan(new TreeMap<>(), new ArrayList<>(), new TreeMap<>(), new TreeSet<>());
-    SortedMap<String, Deque<String>> unscheduled = new TreeMap<>();
+    SortedMap<String, Deque<String>> nodesByService = new TreeMap<>();
     servicesWithData(saved, scope)
         .forEach(
             (name, slots) -> {
@@ -56,11 +56,11 @@ public record ReturnPlan(
                   && (saved.nodes().size() > 1
                       || !doubts.isEmpty()
                       || !slots.labelledHosts().values().stream().allMatch(saved::isHostUp))) {
-                unscheduled.put(
+                nodesByService.put(
                     name, plan.assignNodes(name, slots, current.spec(), docker, doubts));
               }
             });
-    plan.addRounds(unscheduled);
+    plan.addRounds(nodesByService);
     return plan;
   }
 
@@ -81,7 +81,7 @@ public record ReturnPlan(
                   && current.id().equals(service.id())
                   && !replicas.containsKey(name)
                   && !service.spec().runsToCompletion()
-                  && (service.hasEnded()
+                  && (service.hasEndedForGood()
                       ? policy.attemptLimit() > 0 && !service.spec().isGlobal()
                       : service.mayStopRestarting())) {
                 slots.put(name, service.liveSlots());
@@ -95,12 +95,12 @@ public record ReturnPlan(
       Inventory saved, ImportScope.WholeSwarm scope) {
     ServiceImport services = new ImportPlan(saved, saved, Set.of(), scope).services();
     SortedMap<String, SlotHosts> all = new TreeMap<>();
-    saved.services().forEach((name, service) -> all.put(name, services.slotHosts(service)));
+    saved.services().forEach((name, service) -> all.put(name, services.replicaDataHosts(service)));
     all.values()
         .removeIf(
             it ->
                 it.service().spec().replicas().orElse(0L) == 0
-                    || it.service().hasEnded()
+                    || it.service().hasEndedForGood()
                     || it.localDataMounts().isEmpty());
     return all;
   }
@@ -135,7 +135,7 @@ public record ReturnPlan(
   private Deque<String> assignNodes(
       String name,
       SlotHosts slots,
-      ServiceSpec current,
+      ServiceSpec currentSpec,
       Inventory docker,
       Map<String, String> doubts) {
     long desired = slots.service().spec().replicas().orElseThrow();
@@ -156,7 +156,7 @@ public record ReturnPlan(
       Optional<String> obstacle =
           node.isEmpty()
               ? Optional.of("which is down")
-              : obstacle(current, docker.withNodes(List.of(node.get())), host, hosts);
+              : obstacle(currentSpec, docker.withNodes(List.of(node.get())), host, hosts);
       String why = doubts.get(name + "." + slot.getKey());
       if (why == null && obstacle.isPresent()) {
         why = "has its data on %s, %s".formatted(host, obstacle.get());
@@ -185,12 +185,12 @@ public record ReturnPlan(
     rounds.forEach(round -> round.replicas().remove(service));
   }
 
-  private void addRounds(SortedMap<String, Deque<String>> unscheduled) {
+  private void addRounds(SortedMap<String, Deque<String>> nodesByService) {
     Map<String, Long> placedCounts = new TreeMap<>();
-    unscheduled.values().removeIf(Deque::isEmpty);
-    while (!unscheduled.isEmpty()) {
-      Round round = new Round(unscheduled.firstEntry().getValue().getFirst(), new TreeMap<>());
-      unscheduled.forEach(
+    nodesByService.values().removeIf(Deque::isEmpty);
+    while (!nodesByService.isEmpty()) {
+      Round round = new Round(nodesByService.firstEntry().getValue().getFirst(), new TreeMap<>());
+      nodesByService.forEach(
           (service, nodes) -> {
             while (round.node().equals(nodes.peekFirst())) {
               nodes.removeFirst();
@@ -198,7 +198,7 @@ public record ReturnPlan(
             }
           });
       rounds.add(round);
-      unscheduled.values().removeIf(Deque::isEmpty);
+      nodesByService.values().removeIf(Deque::isEmpty);
     }
   }
 }

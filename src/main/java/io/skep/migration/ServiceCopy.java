@@ -31,7 +31,7 @@ final class ServiceCopy {
   /** Returns the spec with names in place of network and node IDs, and the assigned ports. */
   static ServiceSpec of(Inventory.Service service, Inventory oldSwarm) {
     ServiceSpec spec =
-        StrictFields.asInDockerApi(service.spec())
+        StrictFields.parsableByClients(service.spec())
             .withContainer(container -> withOldIds(container, service, oldSwarm));
     TaskSpec task = spec.taskTemplate();
     EndpointSpec endpoint = spec.endpointSpec();

@@ -54,7 +54,7 @@ final class ServiceImport {
 
   /** In a host-by-host import, a task stopped by its host's departure does not count as ended. */
   private boolean hasEnded(Inventory.Service service) {
-    return service.hasEnded()
+    return service.hasEndedForGood()
         && (scope instanceof ImportScope.WholeSwarm
             || service.tasks().getFirst().state().matches("complete|failed"));
   }
@@ -74,15 +74,15 @@ final class ServiceImport {
                 Optional.ofNullable(target.services().get(each.getKey()))
                     .map(Inventory.Service::hasUnknownDataHost)
                     .orElse(true))
-        .flatMap(each -> slotHosts(each.getValue()).dataToLocate());
+        .flatMap(each -> replicaDataHosts(each.getValue()).dataToLocate());
   }
 
-  SlotHosts slotHosts(Inventory.Service service) {
+  SlotHosts replicaDataHosts(Inventory.Service service) {
     return new SlotHosts(source, target, scope, service, ServiceCopy.of(service, source));
   }
 
   private ImportStep step(String name, Inventory.Service service, FoundData found) {
-    SlotHosts slots = slotHosts(service);
+    SlotHosts slots = replicaDataHosts(service);
     SortedMap<Long, String> hosts = slots.hosts(found);
     Inventory.Service existing = target.services().get(name);
     if (existing != null) {
@@ -126,7 +126,7 @@ final class ServiceImport {
       List<String> awaitedVolumes) {
     ServiceSpec spec = targetSpec;
     List<String> notes = new ArrayList<>();
-    if (hasEnded(service) && spec.replicas().isPresent() && !requestedServices().contains(name)) {
+    if (hasEnded(service) && spec.replicas().isPresent() && !namedByUser().contains(name)) {
       spec = spec.withMode(new ServiceMode(new Replicated(0L), null, null, null));
       notes.add("with 0 replicas, as it has ended and would run again");
     } else if (service.hasPartlyEnded() && scope instanceof ImportScope.WholeSwarm) {
@@ -172,7 +172,7 @@ final class ServiceImport {
         .map(String::valueOf);
   }
 
-  private Set<String> requestedServices() {
+  private Set<String> namedByUser() {
     return scope instanceof ImportScope.HostByHost hostByHost ? hostByHost.named() : Set.of();
   }
 
@@ -181,7 +181,7 @@ final class ServiceImport {
       Inventory.Service service,
       ServiceSpec targetSpec,
       SortedMap<Long, String> hosts) {
-    if (!requestedServices().isEmpty() && !requestedServices().contains(name)) {
+    if (!namedByUser().isEmpty() && !namedByUser().contains(name)) {
       return Optional.of("is not named");
     }
     Optional<String> idDependentMount = ServiceCopy.idDependentMount(targetSpec);
@@ -190,7 +190,7 @@ final class ServiceImport {
           "%s would be empty, as its name has an ID that changes: move its data to one with a fixed name"
               .formatted(idDependentMount.get()));
     }
-    if (requestedServices().contains(name)) {
+    if (namedByUser().contains(name)) {
       return Optional.empty();
     }
     if (targetSpec.runsToCompletion() || (targetSpec.isGlobal() && hasEnded(service))) {

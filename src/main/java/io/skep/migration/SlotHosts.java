@@ -62,10 +62,10 @@ record SlotHosts(
       }
       // The host is unknown if several have data. After an incomplete search it is also unknown,
       // except for the extra slots beyond the replicas, which are left out.
-      Optional<List<String>> holders = hostsWithData(slot, found, hosts);
-      if (holders.isPresent() && holders.get().size() == 1) {
-        hosts.put(slot, holders.get().getFirst());
-      } else if (holders.map(names -> !names.isEmpty()).orElse(slots().contains(slot))) {
+      Optional<List<String>> dataHosts = hostsWithData(slot, found, hosts);
+      if (dataHosts.isPresent() && dataHosts.get().size() == 1) {
+        hosts.put(slot, dataHosts.get().getFirst());
+      } else if (dataHosts.map(names -> !names.isEmpty()).orElse(slots().contains(slot))) {
         hosts.put(slot, UNKNOWN);
       }
     }
@@ -210,7 +210,7 @@ record SlotHosts(
         found.silent().isEmpty() // silent(): the hosts that did not respond
             && sourceSwarm.nodesUp().stream().allMatch(node -> target.isHostUp(node.hostname()))
             && dataToLocate().allMatch(found.hosts()::containsKey);
-    List<String> holders =
+    List<String> dataHosts =
         sourceSwarm.nodes().stream()
             .map(Inventory.Node::hostname)
             .distinct()
@@ -221,7 +221,7 @@ record SlotHosts(
                         .anyMatch(
                             name -> found.hosts().getOrDefault(name, List.of()).contains(host)))
             .toList();
-    return complete ? Optional.of(holders) : Optional.empty();
+    return complete ? Optional.of(dataHosts) : Optional.empty();
   }
 
   /** Returns the names to search for: volumes if any, as paths may exist without any data. */
@@ -235,7 +235,7 @@ record SlotHosts(
         .stream().map(name -> expand(name, slot, host));
   }
 
-  boolean mounts(long slot, String host, String volume) {
+  boolean mountsVolume(long slot, String host, String volume) {
     return localDataMounts().stream().anyMatch(name -> expand(name, slot, host).equals(volume));
   }
 

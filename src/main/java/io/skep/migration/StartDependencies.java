@@ -54,7 +54,7 @@ final class StartDependencies {
   private record ServiceFacts(
       String name,
       Kind kind,
-      boolean servesWeb,
+      boolean hasWebPort,
       Map<String, List<String>> names,
       Set<String> hostWords) {
 
@@ -83,11 +83,13 @@ final class StartDependencies {
             .filter(each -> willRun.test(Objects.requireNonNull(source.services().get(each.name))))
             .toList();
     for (ServiceFacts client : all) {
-      boolean mentionsNone = all.stream().noneMatch(client::mentions);
+      boolean mentionsNoService = all.stream().noneMatch(client::mentions);
       dependencies.put(
           client.name,
           servers.stream()
-              .filter(server -> client.sharesNetwork(server) && needs(client, server, mentionsNone))
+              .filter(
+                  server ->
+                      client.sharesNetwork(server) && needs(client, server, mentionsNoService))
               .map(ServiceFacts::name)
               .toList());
     }
@@ -117,14 +119,15 @@ final class StartDependencies {
    * secret or an image, so all its neighbours but other databases wait. The rule for other servers
    * is stricter, because such a server may itself need the client in order to become healthy.
    */
-  private static boolean needs(ServiceFacts client, ServiceFacts server, boolean mentionsNone) {
+  private static boolean needs(
+      ServiceFacts client, ServiceFacts server, boolean mentionsNoService) {
     if (server.kind == Kind.DATABASE) {
       return client.kind != Kind.DATABASE || client.mentions(server);
     }
     return client.kind != Kind.DATABASE
         && !server.mentions(client)
         && (client.mentions(server)
-            || (client.kind == Kind.STATELESS && mentionsNone && !server.servesWeb));
+            || (client.kind == Kind.STATELESS && mentionsNoService && !server.hasWebPort));
   }
 
   private static ServiceFacts factsOf(String name, Inventory.Service service, Inventory source) {

@@ -5,7 +5,7 @@ package io.skep.model;
  *
  * <p>A one-off task gets a service ID and name that derive from its owning service's, but that no
  * real service can have. Code that counts, replaces or balances a service's tasks therefore ignores
- * the task; only {@link #originService} connects the two.
+ * the task; only {@link #realServiceId} connects the two.
  */
 public final class OneOffNames {
   /** The label on the task and its container: {@link #ATTACHED} or {@link #DETACHED}. */
@@ -39,13 +39,13 @@ public final class OneOffNames {
   }
 
   /** Returns the real service for a task's service ID, whether the task is one-off or not. */
-  public static ServiceId originService(ServiceId taskServiceId) {
+  public static ServiceId realServiceId(ServiceId taskServiceId) {
     int end = taskServiceId.value().indexOf(ID_INFIX);
     return end < 0 ? taskServiceId : new ServiceId(taskServiceId.value().substring(0, end));
   }
 
-  /** Like {@link #originService}, for a task's service name. */
-  public static String originName(String taskServiceName) {
+  /** Like {@link #realServiceId}, for a task's service name. */
+  public static String realServiceName(String taskServiceName) {
     return taskServiceName.endsWith(NAME_SUFFIX)
         ? taskServiceName.substring(0, taskServiceName.length() - NAME_SUFFIX.length())
         : taskServiceName;

@@ -68,13 +68,13 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
       return hostname.equals(otherHostname) && (isNamed() || address.equals(otherAddress));
     }
 
-    private Home with(long index, boolean isRestored) {
+    private Home withWriter(long index, boolean isRestored) {
       return new Home(
           source, volume, node, hostname, address, index, isRestored, earlier, movedFrom);
     }
 
-    /** Returns this home, marked as the target of a volume move from {@code old}. */
-    public Home movedFrom(Home old) {
+    /** Returns this home, marked as the target of a volume move from {@code origin}. */
+    public Home movedFrom(Home origin) {
       return new Home(
           source,
           volume,
@@ -84,14 +84,14 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           writer,
           restored,
           earlier,
-          List.of(old.node.value(), old.hostname));
+          List.of(origin.node.value(), origin.hostname));
     }
 
     /** Returns this home with the earlier nodes and other history of the volume's last home. */
-    public Home succeeding(Home old) {
+    public Home inheritFrom(Home previous) {
       List<NodeId> previousNodes =
-          Stream.concat(Stream.of(old.node), old.earlier.stream())
-              .filter(each -> !each.equals(node) && !old.isNamed())
+          Stream.concat(Stream.of(previous.node), previous.earlier.stream())
+              .filter(each -> !each.equals(node) && !previous.isNamed())
               .limit(MAX_PREVIOUS_NODES)
               .toList();
       return new Home(
@@ -101,9 +101,9 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
           hostname,
           address,
           writer,
-          old.restored && old.node.equals(node),
+          previous.restored && previous.node.equals(node),
           previousNodes,
-          old.node.equals(node) ? old.movedFrom : List.of());
+          previous.node.equals(node) ? previous.movedFrom : List.of());
     }
   }
 
@@ -133,7 +133,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
   /** Returns a copy in which the last move is final and can no longer be rolled back. */
   public SlotData withMoveFinal() {
     return new SlotData(
-        homes.stream().map(home -> home.with(home.writer(), false)).toList(),
+        homes.stream().map(home -> home.withWriter(home.writer(), false)).toList(),
         move == null ? null : new Move(move.index(), move.to(), List.of()),
         used);
   }
@@ -146,7 +146,7 @@ public record SlotData(List<Home> homes, @Nullable Move move, long used) {
     List<String> sources = move.undo().stream().map(Home::source).toList();
     return new SlotData(
         Stream.concat(
-                move.undo().stream().map(home -> home.with(index, true)),
+                move.undo().stream().map(home -> home.withWriter(index, true)),
                 homes.stream().filter(home -> !sources.contains(home.source())))
             .toList(),
         null,

@@ -108,7 +108,7 @@ public final class NodeKeys {
   public void installShared(Shared shared) throws IOException {
     keyStore.write(KeyStoreFile.VAULT, shared.vault());
     keyStore.write(KeyStoreFile.JOURNAL, shared.journal());
-    PayloadKeys.install(payloadFile(), vaultCipher(), shared.payloads());
+    PayloadKeys.install(payloadFile(), secretCipher(), shared.payloads());
     payloads = null;
   }
 
@@ -133,13 +133,13 @@ public final class NodeKeys {
     payloads = null;
   }
 
-  public SecretCipher vaultCipher() {
+  public SecretCipher secretCipher() {
     return SecretCipher.of(read(KeyStoreFile.VAULT));
   }
 
   /** Returns the cipher for secrets and configs, which uses the vault key and the payload keys. */
   public SwarmSecretBox payloadCipher() throws IOException {
-    return new SwarmSecretBox(vaultCipher(), payloads());
+    return new SwarmSecretBox(secretCipher(), payloads());
   }
 
   /** Always returns the same instance, so that destroyed keys are not sent to new managers. */
@@ -154,7 +154,7 @@ public final class NodeKeys {
 
   /** Once the node has run, refuses to re-create a lost file: new keys could decrypt nothing. */
   private PayloadKeys openPayloads() throws IOException {
-    SecretCipher vault = vaultCipher();
+    SecretCipher vault = secretCipher();
     if (Files.notExists(payloadFile()) && DataDirectory.hasAgentRun(swarmDir())) {
       throw DamagedFiles.error(swarmDir(), payloadFile(), "it is missing");
     }
@@ -211,7 +211,7 @@ public final class NodeKeys {
   }
 
   private UnlockKey unlockKey(Sealed key) {
-    return UnlockKey.parse(vaultCipher().decrypt(key))
+    return UnlockKey.parse(secretCipher().decrypt(key))
         .orElseThrow(() -> new IllegalStateException("the swarm's unlock key is invalid"));
   }
 

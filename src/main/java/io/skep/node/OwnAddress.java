@@ -38,7 +38,7 @@ public final class OwnAddress {
   /** A marker file that exists until the managers know about a new address. */
   private static final String MOVED_MARKER_FILE = "address.moved";
 
-  private final Path folder;
+  private final Path directory;
   private volatile Stored stored;
 
   /** The file's JSON; {@code managers} are the managers' addresses as given by the operator. */
@@ -55,7 +55,7 @@ public final class OwnAddress {
   }
 
   public OwnAddress(Path swarmDir) {
-    this.folder = swarmDir;
+    this.directory = swarmDir;
     this.stored = read(swarmDir);
   }
 
@@ -85,7 +85,8 @@ public final class OwnAddress {
     sources.putAll(changed);
     Stored next = new Stored(sources, managers);
     if (!next.equals(stored)) {
-      AtomicFile.replace(folder.resolve(FILE), MAPPER.writeValueAsBytes(next), AtomicFile.PUBLIC);
+      AtomicFile.replace(
+          directory.resolve(FILE), MAPPER.writeValueAsBytes(next), AtomicFile.PUBLIC);
       stored = next;
     }
   }
@@ -195,16 +196,16 @@ public final class OwnAddress {
 
   /** Records that the managers must be informed about a new address, even after a restart. */
   public void markChanged() throws IOException {
-    AtomicFile.replace(folder.resolve(MOVED_MARKER_FILE), new byte[0], AtomicFile.PUBLIC);
+    AtomicFile.replace(directory.resolve(MOVED_MARKER_FILE), new byte[0], AtomicFile.PUBLIC);
   }
 
   public boolean hasUnreportedChange() {
-    return Files.exists(folder.resolve(MOVED_MARKER_FILE));
+    return Files.exists(directory.resolve(MOVED_MARKER_FILE));
   }
 
   public void markChangeReported() {
     try {
-      Files.deleteIfExists(folder.resolve(MOVED_MARKER_FILE));
+      Files.deleteIfExists(directory.resolve(MOVED_MARKER_FILE));
     } catch (IOException e) {
       LOG.warn("this node's address will be reported to the managers again", e);
     }

@@ -60,13 +60,13 @@ public final class SwarmSecretBox implements SecretBox, AutoCloseable {
   }
 
   @Override
-  public SealedBytes sealPayload(String object, byte[] payload) {
-    return keys.seal(object, payload);
+  public SealedBytes sealPayload(String objectId, byte[] payload) {
+    return keys.seal(objectId, payload);
   }
 
   @Override
-  public Optional<byte[]> decryptPayload(String object, SealedBytes sealed) {
-    return keys.open(object, sealed);
+  public Optional<byte[]> decryptPayload(String objectId, SealedBytes sealed) {
+    return keys.open(objectId, sealed);
   }
 
   /** Destroys the keys of objects removed by these events, on a separate thread. */

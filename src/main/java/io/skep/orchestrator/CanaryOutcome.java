@@ -28,8 +28,8 @@ final class CanaryOutcome {
   }
 
   /** Returns the canaries' failure. If there is none, schedules a new plan at their deadlines. */
-  static Optional<Failure> findFailure(ServiceContext service, CanaryProgress progress) {
-    ServiceSpec spec = service.service().spec();
+  static Optional<Failure> findFailure(ServiceContext context, CanaryProgress progress) {
+    ServiceSpec spec = context.service().spec();
     Duration healthyTimeout = UpdateDeadline.of(spec).orElse(DEFAULT_HEALTHY_TIMEOUT);
     for (CanaryProgress.Canary canary : progress.tasks()) {
       Task task = canary.task();
@@ -37,7 +37,7 @@ final class CanaryOutcome {
         return failureOf(canary, task.outcome().isError() ? "failed" : "exited with code 0");
       }
       if (task.runningAt() == null
-          && service.isDueElseSchedule(task.createdAt().plus(healthyTimeout))) {
+          && context.isDueElseSchedule(task.createdAt().plus(healthyTimeout))) {
         String timeoutText =
             UpdateDeadline.labelValue(spec).orElse(DEFAULT_HEALTHY_TIMEOUT.toMinutes() + "m");
         return failureOf(
@@ -52,7 +52,7 @@ final class CanaryOutcome {
     return progress
         .deadline()
         .filter(end -> progress.promotesAt().orElse(Instant.MAX).isAfter(end))
-        .filter(service::isDueElseSchedule)
+        .filter(context::isDueElseSchedule)
         .flatMap(_ -> spec.label(CanaryPolicy.DEADLINE_LABEL))
         .map(
             timeoutText ->
@@ -63,7 +63,7 @@ final class CanaryOutcome {
                         + " ("
                         + CanaryPolicy.DEADLINE_LABEL
                         + ")",
-                    service.desiredStateIndex()));
+                    context.desiredStateIndex()));
   }
 
   private static Optional<Failure> failureOf(CanaryProgress.Canary canary, String problem) {
@@ -100,7 +100,7 @@ final class CanaryOutcome {
    * Returns the suffix that keeps a canary failure in the message of a completed rollback, because
    * such a rollback ends too quickly for users to see the reason.
    */
-  static String rollbackMessageSuffix(@Nullable UpdateStatus rollback) {
+  static String failureReasonSuffix(@Nullable UpdateStatus rollback) {
     String message = rollback == null ? null : rollback.message();
     return message != null && message.startsWith(UpdateStatus.CANARIES_ROLLED_BACK)
         ? "; " + message

@@ -153,7 +153,7 @@ final class CanaryPlan {
   /** Creates the missing canaries, unless this plan is still stopping earlier ones. */
   private void createMissing(
       CanaryProgress progress, List<SlotTasks> keptSlots, Set<Long> canarySlots) {
-    if (canaries.stream().anyMatch(service.plan()::hasStateChange)) {
+    if (canaries.stream().anyMatch(service.plan()::changesDesiredState)) {
       return;
     }
     keptSlots.stream()
@@ -211,7 +211,9 @@ final class CanaryPlan {
       var status = new UpdateStatus(UpdateState.ROLLBACK_STARTED, start, null, failure.message());
       addCommand(
           new RollBackFailedUpdate(
-              revision, status, RollbackCredentials.keepsCurrent(service.view(), service.id())),
+              revision,
+              status,
+              RollbackCredentials.keepsRegistryAuth(service.view(), service.id())),
           failure.cause());
     } else {
       String message =

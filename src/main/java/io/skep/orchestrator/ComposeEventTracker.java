@@ -100,27 +100,27 @@ public final class ComposeEventTracker {
       if (!mayRead.test(service)) {
         continue;
       }
-      for (SlotHistory slot : SlotHistory.of(view, id, _ -> true)) {
+      for (SlotHistory history : SlotHistory.of(view, id, _ -> true)) {
         boolean isFinished =
-            slot.tasks().stream().allMatch(it -> it.task().state().isTerminal())
+            history.tasks().stream().allMatch(it -> it.task().state().isTerminal())
                 && (service.isStopped()
-                    || !Restarts.willReplace(view, slot.slot(), slot.current().id(), now));
+                    || !Restarts.willReplace(view, history.slot(), history.current().id(), now));
         // Includes the last known run, because a task may be deleted before its successor starts.
         Stream.concat(
-                slot.tasks().reversed().stream()
+                history.tasks().reversed().stream()
                     .filter(it -> it.task().hasStarted() && it.task().status().hasContainerId()),
-                Stream.ofNullable(runs.get(slot.slot())).map(Run::entry))
+                Stream.ofNullable(runs.get(history.slot())).map(Run::entry))
             .max(Comparator.comparingLong(Entry::createdIndex))
             .ifPresent(
-                it -> last.put(slot.slot(), new Run(it, attributes(stacks, it), isFinished)));
+                it -> last.put(history.slot(), new Run(it, attributes(stacks, it), isFinished)));
       }
     }
     return last;
   }
 
-  private static Map<String, String> attributes(ComposeStacks stacks, Entry entry) {
-    Map<String, String> attributes = new HashMap<>(stacks.labels(entry.task()).orElse(Map.of()));
-    attributes.put("name", stacks.displayName(entry.task()));
+  private static Map<String, String> attributes(ComposeStacks stacks, Entry slotTask) {
+    Map<String, String> attributes = new HashMap<>(stacks.labels(slotTask.task()).orElse(Map.of()));
+    attributes.put("name", stacks.displayName(slotTask.task()));
     return attributes;
   }
 }

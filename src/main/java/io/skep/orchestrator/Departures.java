@@ -102,15 +102,15 @@ final class Departures {
     if (task.task().isRunnable()) {
       DrainWaitReason waitReason = // A one-off task is one that "skep run" has started.
           dryRun
-              .drainWaitOf(task.id())
+              .drainWaitReason(task.id())
               .orElse(
                   OneOffNames.isOneOff(id) ? DrainWaitReason.ONE_OFF : DrainWaitReason.REPLACEMENT);
       staysUntilDeadline =
-          !dryRun.hasStateChange(task)
+          !dryRun.changesDesiredState(task)
               && (waitReason.lastsToDeadline()
                   || (replacement != null && replacement.isUnplaceable()));
       status =
-          dryRun.hasStateChange(task)
+          dryRun.changesDesiredState(task)
               ? new PhaseAndReason(Phase.STOPPING, "")
               : new PhaseAndReason(
                   Phase.WAITING,
@@ -142,7 +142,7 @@ final class Departures {
       boolean isStable =
           replacement.task().desired() == TaskState.COMPLETE
               || replacement.hasEnded()
-              || new DrainThrottle(context()).isStable(replacement);
+              || new DrainThrottle(context()).hasRunLongEnough(replacement);
       return new PhaseAndReason(isStable ? Phase.MOVED : Phase.STARTING, leftDataMessage(task));
     }
     if (replacement != null && replacement.isUnplaceable() && staysWithData(task)) {
@@ -154,7 +154,7 @@ final class Departures {
     }
     if (replacement == null) {
       return new PhaseAndReason(
-          task.isWanted() && dryRun.hasStateChange(task) ? Phase.STOPPING : Phase.STOPPED, "");
+          task.isWanted() && dryRun.changesDesiredState(task) ? Phase.STOPPING : Phase.STOPPED, "");
     }
     return drain.isOver(now)
             && now.isAfter(replacement.task().createdAt().plus(DrainDeadline.DEFAULT))
@@ -166,16 +166,18 @@ final class Departures {
   /** Returns a message that names a local volume that the task's slot left on the node, or "". */
   private String leftDataMessage(SlotTask task) {
     LocalData data = new LocalData(view);
-    String name = task.task().serviceName();
-    return data.recordsOf(name).stream()
-        .filter(record -> data.currentNode(record.host()).equals(node))
+    String serviceName = task.task().serviceName();
+    return data.recordsOf(serviceName).stream()
+        .filter(volume -> data.currentNode(volume.host()).equals(node))
         .filter(
-            record ->
+            volume ->
                 data.users()
-                    .usersThatLeft(record)
+                    .usersThatMovedAway(volume)
                     .anyMatch(
-                        user -> user.service().equals(name) && user.slot() == task.task().slot()))
-        .map(record -> "its data stay behind in volume " + record.name())
+                        slotUse ->
+                            slotUse.service().equals(serviceName)
+                                && slotUse.slot() == task.task().slot()))
+        .map(volume -> "its data stay behind in volume " + volume.name())
         .findFirst()
         .orElse("");
   }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record DrainForecast(NodeDrain drain, Map<ServiceId, Outcome> services) {
   /**
    * Predicts a drain, or the rest of one. A null deadline means the node's own; any other must be
-   * valid for the label {@link DrainDeadline#ONCE_LABEL}.
+   * valid for the label {@link DrainDeadline#THIS_DRAIN_LABEL}.
    */
   public static DrainForecast of(
       SwarmView view,

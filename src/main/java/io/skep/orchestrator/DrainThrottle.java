@@ -96,20 +96,20 @@ final class DrainThrottle {
   /** Whether the task is running, and will still be after the commands that are being planned. */
   boolean keepsRunning(SlotTask task) {
     return task.task().isRunning()
-        && !service.plan().hasStateChange(task)
+        && !service.plan().changesDesiredState(task)
         && !service.mustVacate(task.task().nodeId());
   }
 
   /** Whether the task can serve the requests of the leaving task. */
-  boolean canServeFor(SlotTask task, SlotTask leaving) {
+  boolean canTakeOverFrom(SlotTask task, SlotTask leaving) {
     return !task.id().equals(leaving.id())
         && keepsRunning(task)
         && task.task().isServing()
         && (!isNodeUnresponsive(task) || isNodeUnresponsive(leaving))
-        && isStable(task);
+        && hasRunLongEnough(task);
   }
 
-  boolean isStable(SlotTask task) {
+  boolean hasRunLongEnough(SlotTask task) {
     return hasRunFor(task, stableTime);
   }
 
@@ -156,7 +156,7 @@ final class DrainThrottle {
   }
 
   /** Whether the task is in an update's monitor period, in which its end counts as a failure. */
-  boolean isInUpdateMonitor(SlotTask task) {
+  boolean isMonitoredByUpdate(SlotTask task) {
     Service serviceState = service.service();
     UpdateConfig rollout =
         Objects.requireNonNullElse(serviceState.rolloutConfig(), UpdateConfig.of(0));

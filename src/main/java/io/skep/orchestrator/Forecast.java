@@ -240,17 +240,17 @@ public final class Forecast {
       return;
     }
     TaskId task = new TaskId(logged.id());
-    Task taskState = before.task(task).map(Versioned::value).orElse(null);
-    if (taskState == null) {
+    Task taskBefore = before.task(task).map(Versioned::value).orElse(null);
+    if (taskBefore == null) {
       return;
     }
     if (logged.recorded().event() instanceof TaskEvent.TaskAssigned assigned
-        && belongsToService(taskState)) {
+        && belongsToService(taskBefore)) {
       List<LeftData> leftBehind = Objects.requireNonNullElse(assigned.leftBehind(), List.of());
       if (startsWhenRunning) {
         leftBehindByTask.put(task, leftBehind);
       } else {
-        addAction(Action.Kind.START, task, taskState, assigned.nodeId(), leftBehind);
+        addAction(Action.Kind.START, task, taskBefore, assigned.nodeId(), leftBehind);
       }
     } else if (logged.recorded().event()
         instanceof TaskEvent.TaskStatusChanged(TaskStatus status)) {
@@ -258,14 +258,14 @@ public final class Forecast {
         addAction(
             Action.Kind.START,
             task,
-            taskState,
-            taskState.nodeId(),
+            taskBefore,
+            taskBefore.nodeId(),
             leftBehindByTask.getOrDefault(task, List.of()));
       }
     } else if (logged.recorded().event() instanceof TaskEvent.TaskDesired desired
         && !desired.desired().isWanted()
-        && taskState.isRunnable()) {
-      addAction(Action.Kind.STOP, task, taskState, taskState.nodeId(), List.of());
+        && taskBefore.isRunnable()) {
+      addAction(Action.Kind.STOP, task, taskBefore, taskBefore.nodeId(), List.of());
     }
   }
 

@@ -74,7 +74,7 @@ final class GlobalDrain {
   private boolean isLastServing(SlotTask task) {
     return allSlots.stream()
             .flatMap(slot -> slot.tasks().stream())
-            .noneMatch(other -> throttle.canServeFor(other, task))
+            .noneMatch(other -> throttle.canTakeOverFrom(other, task))
         && service.view().nodes().entrySet().stream()
             .anyMatch(each -> shouldServe(each.getKey(), each.getValue().value()));
   }

@@ -49,7 +49,7 @@ record Handover(SlotTask old, SlotTask replacement) {
     Task task = old.task();
     if (!SpecDrift.isOutdated(context.view(), context.service(), task)
         || !dependenciesExist(context.view().shared(), task.spec())) {
-      context.createWaiting(task.slot(), null, notBefore, old.id(), causeIndex);
+      context.createReadyTask(task.slot(), null, notBefore, old.id(), causeIndex);
       return;
     }
     context.createCopy(old.id(), null, notBefore, causeIndex);

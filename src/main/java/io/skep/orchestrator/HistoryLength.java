@@ -26,7 +26,7 @@ final class HistoryLength {
   }
 
   /** Returns how many runs a scheduled job keeps, whatever its restart policy is. */
-  static long ofRuns(Limits limits, SwarmView view, Service service) {
+  static long ofJobRuns(Limits limits, SwarmView view, Service service) {
     return capToLimits(limits, view, service, requestedLength(view.cluster()));
   }
 

@@ -42,7 +42,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
     boolean needsNoWait =
         service.canaries() != null
             || (status != null && (status.hasImageDelivered() || service.hasNoOpenUpdate()));
-    return PinnedImage.in(service.spec().taskTemplate())
+    return PinnedImage.ofTask(service.spec().taskTemplate())
         .filter(_ -> !needsNoWait && view.supports(Feature.IMAGE_SENDING))
         .filter(
             _ ->

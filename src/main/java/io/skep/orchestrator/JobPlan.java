@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
  * left to the {@link TaskReaper}, and a new run waits for them to stop.
  */
 final class JobPlan {
-  private final ServiceContext service;
+  private final ServiceContext context;
   private final RestartSupervisor restartSupervisor;
   private boolean mustWait; // no new tasks may start
 
-  JobPlan(ServiceContext service) {
-    this.service = service;
-    this.restartSupervisor = new RestartSupervisor(service);
-    this.mustWait = service.service().runsNoTasks(); // e.g. stopped, or not yet due
+  JobPlan(ServiceContext context) {
+    this.context = context;
+    this.restartSupervisor = new RestartSupervisor(context);
+    this.mustWait = context.service().runsNoTasks(); // e.g. stopped, or not yet due
   }
 
   /** Plans a replicated job; returns whether this iteration may begin. */
   boolean plan(ReplicatedJob job) {
-    plan(job, SlotTasks.byNumber(service.view(), service.id()), 0);
+    plan(job, SlotTasks.byNumber(context.view(), context.id()), 0);
     return !mustWait;
   }
 
@@ -47,7 +47,7 @@ final class JobPlan {
     long total = job.totalCompletions() == null ? concurrent : job.totalCompletions();
     Set<Long> usedSlots = new HashSet<>();
     long running = 0;
-    for (SlotTasks slot : ofThisIteration(slots)) {
+    for (SlotTasks slot : retireOtherIterations(slots)) {
       usedSlots.add(slot.slot().number());
       if (isRunning(slot) || willRunAgain(slot)) {
         running++;
@@ -55,15 +55,15 @@ final class JobPlan {
       restartSupervisor.reconcile(slot, false);
     }
     long maxCompletions =
-        Math.min(service.limits().max(Limit.COMPLETIONS), service.limits().max(Limit.TASKS));
+        Math.min(context.limits().max(Limit.COMPLETIONS), context.limits().max(Limit.TASKS));
     long missing =
-        service.allowedNewSlots(
+        context.allowedNewSlots(
             Math.min(
                 concurrent - running,
                 Math.min(total, maxCompletions) - completedSlots - usedSlots.size()));
     for (long number = completedSlots; missing > 0 && !mustWait; number++) {
       if (usedSlots.add(number)) {
-        service.createAndStart(number, null, service.desiredStateIndex());
+        context.createAndStart(number, null, context.desiredStateIndex());
         missing--;
       }
     }
@@ -75,17 +75,17 @@ final class JobPlan {
 
   void planGlobal() {
     Set<NodeId> filledNodes = new HashSet<>();
-    for (SlotTasks slot : ofThisIteration(SlotTasks.byNode(service.view(), service.id()))) {
+    for (SlotTasks slot : retireOtherIterations(SlotTasks.byNode(context.view(), context.id()))) {
       NodeId node = slot.slot().node();
       if (node != null && isFilled(slot)) {
         filledNodes.add(node);
       }
-      if (service.mustVacate(node) || service.isDrained(node)) { // vacate: e.g. down or removed
+      if (context.mustVacate(node) || context.isDrained(node)) { // vacate: e.g. down or removed
         long causeIndex =
-            node == null ? service.desiredStateIndex() : service.vacateCauseIndex(node);
+            node == null ? context.desiredStateIndex() : context.vacateCauseIndex(node);
         slot.tasks().stream()
             .filter(task -> !task.hasEnded() && restartSupervisor.mustLeave(task))
-            .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, causeIndex));
+            .forEach(task -> context.plan().setDesired(task, TaskState.SHUTDOWN, causeIndex));
       } else {
         restartSupervisor.reconcile(slot, false); // not start-first
       }
@@ -93,16 +93,18 @@ final class JobPlan {
     if (mustWait) {
       return;
     }
-    Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(service.view().nodes());
-    BlockedNodes sickNodes = new BlockedNodes(service.view());
+    Map<NodeId, Versioned<Node>> nodes = new TreeMap<>(context.view().nodes());
+    BlockedNodes unhealthyNodes = new BlockedNodes(context.view());
     nodes.forEach(
         (id, node) -> {
           if (!filledNodes.contains(id)
               && node.value().isReady()
               && isEligible(id, node.value())
-              && sickNodes.blockingCondition(node.value(), service.service().spec()).isEmpty()) {
+              && unhealthyNodes
+                  .blockingCondition(node.value(), context.service().spec())
+                  .isEmpty()) {
             // global tasks have slot 0
-            service.createAndStart(0, id, Math.max(service.desiredStateIndex(), node.index()));
+            context.createAndStart(0, id, Math.max(context.desiredStateIndex(), node.index()));
           }
         });
   }
@@ -115,7 +117,7 @@ final class JobPlan {
 
   private boolean isEligible(NodeId id, Node node) {
     return node.isActive()
-        && Eligibility.meetsConstraints(id, node, service.template().placement());
+        && Eligibility.meetsConstraints(id, node, context.template().placement());
   }
 
   private static boolean isRunning(SlotTasks slot) {
@@ -131,9 +133,9 @@ final class JobPlan {
   }
 
   /** Returns the slots with only this iteration's tasks, and stops or removes the other tasks. */
-  private List<SlotTasks> ofThisIteration(List<SlotTasks> slots) {
+  private List<SlotTasks> retireOtherIterations(List<SlotTasks> slots) {
     List<SlotTasks> current = new ArrayList<>();
-    long iteration = service.service().revision();
+    long iteration = context.service().revision();
     for (SlotTasks slot : slots) {
       List<SlotTask> tasks = new ArrayList<>();
       for (SlotTask task : slot.tasks()) {
@@ -151,16 +153,16 @@ final class JobPlan {
   }
 
   private void retire(SlotTask task) {
-    boolean scheduled = Schedule.isSetOn(service.service().spec());
-    boolean keepsHistory = scheduled || service.service().runsNoTasks();
-    service
+    boolean scheduled = Schedule.isSetOn(context.service().spec());
+    boolean keepsHistory = scheduled || context.service().runsNoTasks();
+    context
         .plan()
         .setDesired(
             task,
             keepsHistory ? TaskState.SHUTDOWN : TaskState.REMOVE,
-            service.desiredStateIndex());
+            context.desiredStateIndex());
     if (scheduled || task.task().serviceLabels().containsKey(Schedule.LABEL)) {
-      mustWait |= !service.hasStopped(task);
+      mustWait |= !context.hasStopped(task);
     }
   }
 }

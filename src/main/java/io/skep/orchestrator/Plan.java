@@ -50,7 +50,7 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
       drainWaits.put(task, reason);
     }
 
-    Optional<DrainWaitReason> drainWaitOf(TaskId task) {
+    Optional<DrainWaitReason> drainWaitReason(TaskId task) {
       return Optional.ofNullable(drainWaits.get(task));
     }
 
@@ -70,7 +70,7 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
     }
 
     /** Whether this plan already changes the desired state of the task. */
-    boolean hasStateChange(SlotTask task) {
+    boolean changesDesiredState(SlotTask task) {
       return tasksWithStateChange.contains(task.id());
     }
 

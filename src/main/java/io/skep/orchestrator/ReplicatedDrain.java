@@ -138,7 +138,7 @@ final class ReplicatedDrain {
   }
 
   private boolean hasNoPlannedChange(SlotTask task) {
-    return !service.plan().hasStateChange(task)
+    return !service.plan().changesDesiredState(task)
         && !service.plan().createsTaskIn(task.task().slot());
   }
 
@@ -156,10 +156,10 @@ final class ReplicatedDrain {
     if (!restarts.mayRestart(slot, task)) {
       return Optional.of(DrainWaitReason.NO_RESTART);
     }
-    if (throttle.isInUpdateMonitor(task)
+    if (throttle.isMonitoredByUpdate(task)
         || slot.tasks().stream()
             .anyMatch(
-                other -> !throttle.keepsRunning(other) && throttle.isInUpdateMonitor(other))) {
+                other -> !throttle.keepsRunning(other) && throttle.isMonitoredByUpdate(other))) {
       return Optional.of(DrainWaitReason.UPDATE_MONITOR);
     }
     if (!throttle.keepsRunning(task)) {
@@ -229,7 +229,7 @@ final class ReplicatedDrain {
     service
         .plan()
         .setDesired(replacement, TaskState.RUNNING, replacement.versioned().createdIndex());
-    if (throttle.canServeFor(replacement, old)) {
+    if (throttle.canTakeOverFrom(replacement, old)) {
       stop(old, cause(old));
     }
   }
@@ -272,7 +272,7 @@ final class ReplicatedDrain {
                                 .awaitedDrainedNode(task)
                                 .filter(node -> node.equals(old.task().nodeId()))
                                 .isEmpty());
-    return isOnlyReplica || tasks().anyMatch(task -> throttle.canServeFor(task, old))
+    return isOnlyReplica || tasks().anyMatch(task -> throttle.canTakeOverFrom(task, old))
         ? Optional.empty()
         : Optional.of(DrainWaitReason.LAST_HEALTHY);
   }

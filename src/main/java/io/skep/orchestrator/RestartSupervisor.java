@@ -69,7 +69,7 @@ final class RestartSupervisor {
     long cause =
         task.hasEnded() || node == null ? task.versioned().index() : service.vacateCauseIndex(node);
     if (!slot.hasNewerWanted(task) && mayRestart(slot, task)) {
-      service.createWaiting(
+      service.createReadyTask(
           slot.slot().number(),
           slot.slot().node(),
           service

@@ -32,12 +32,12 @@ final class RollingUpdate {
   private final UpdateTransitions transitions;
   private final UpdateTimeout timeout;
   private final UpdateFailures failures;
-  private final BlockedNodes sickNodes;
+  private final BlockedNodes blockedNodes;
 
   RollingUpdate(ServiceContext service, RestartSupervisor restartSupervisor) {
     this.service = service;
     this.restartSupervisor = restartSupervisor;
-    this.sickNodes = new BlockedNodes(service.view());
+    this.blockedNodes = new BlockedNodes(service.view());
     this.specDrift = new SpecDrift(service);
     UpdateConfig configured = service.service().rolloutConfig();
     this.config = configured == null ? DEFAULT_CONFIG : configured;
@@ -129,7 +129,7 @@ final class RollingUpdate {
   Optional<UpdateLoad> planSingleSlot(SlotTasks slot) {
     List<SlotTasks> single = List.of(slot);
     stopSurplus(single);
-    return failures.firstOverRatio(failedIn(slot), 0).isPresent()
+    return failures.firstOverMaxRatio(failedIn(slot), 0).isPresent()
         ? Optional.empty()
         // Adds the number of affected slots.
         : Optional.of(load(single).plus(new UpdateLoad(0, 0, 0, countAffected(single))));
@@ -221,18 +221,20 @@ final class RollingUpdate {
     if (desiredTasks.size() < 2) {
       return;
     }
-    SlotTask next = bestUpToDateTask(slot).orElse(null);
-    SlotTask old = closestToRunning(desiredTasks.stream().filter(task -> !task.equals(next)));
-    boolean isEarly = next != null && isBeforeItsTurn(slot, old, next);
-    boolean keepsOld = next == null || isEarly || needsOld(slot, old, next);
-    boolean keepsNext =
-        next != null && !isEarly && !(isPaused() && old.isUnplaceable() && next.isUnplaceable());
+    SlotTask newTask = bestUpToDateTask(slot).orElse(null);
+    SlotTask old = closestToRunning(desiredTasks.stream().filter(task -> !task.equals(newTask)));
+    boolean isEarly = newTask != null && isBeforeItsTurn(slot, old, newTask);
+    boolean keepsOld = newTask == null || isEarly || needsOld(slot, old, newTask);
+    boolean keepsNew =
+        newTask != null
+            && !isEarly
+            && !(isPaused() && old.isUnplaceable() && newTask.isUnplaceable());
     long cause = // the log index of the event that is recorded as the reason for stopping
-        next != null && isStartFirst() && isRunning(next)
-            ? next.versioned().index()
+        newTask != null && isStartFirst() && isRunning(newTask)
+            ? newTask.versioned().index()
             : service.desiredStateIndex();
     desiredTasks.stream()
-        .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNext && task.equals(next)))
+        .filter(task -> !(keepsOld && task.equals(old)) && !(keepsNew && task.equals(newTask)))
         .forEach(task -> service.plan().setDesired(task, TaskState.SHUTDOWN, cause));
   }
 
@@ -241,13 +243,13 @@ final class RollingUpdate {
    * earlier start-first update. The new task is then stopped and the slot waits for its turn,
    * because otherwise all such slots would lose their running tasks at the same time.
    */
-  private boolean isBeforeItsTurn(SlotTasks slot, SlotTask old, SlotTask next) {
+  private boolean isBeforeItsTurn(SlotTasks slot, SlotTask old, SlotTask newTask) {
     return !isPaused()
         && !isStartFirst()
         && tasksOfUpdate(slot).isEmpty()
         && isRunning(old)
         && specDrift.isOutdated(old)
-        && !isRunning(next)
+        && !isRunning(newTask)
         && !holdsDataOnBlockedNode(slot);
   }
 
@@ -256,14 +258,15 @@ final class RollingUpdate {
    * node stays until the new one runs. In a paused update it stays until the new one has passed the
    * monitor period, because the new tasks may have caused the pause.
    */
-  private boolean needsOld(SlotTasks slot, SlotTask old, SlotTask next) {
+  private boolean needsOld(SlotTasks slot, SlotTask old, SlotTask newTask) {
     if (isPaused()) {
-      return !hasPassedMonitor(next);
+      return !hasPassedMonitor(newTask);
     }
-    boolean needsOldResources = next.task().waitsForPredecessor();
-    boolean waitsForData = next.task().state() == TaskState.PENDING && holdsDataOnBlockedNode(slot);
+    boolean needsOldResources = newTask.task().waitsForPredecessor();
+    boolean waitsForData =
+        newTask.task().state() == TaskState.PENDING && holdsDataOnBlockedNode(slot);
     boolean overlaps = (isStartFirst() || waitsForData) && !needsOldResources;
-    return overlaps && !isRunning(next) && old.task().state() != TaskState.PENDING;
+    return overlaps && !isRunning(newTask) && old.task().state() != TaskState.PENDING;
   }
 
   /** Of several equally advanced tasks, returns the newest. */
@@ -282,7 +285,7 @@ final class RollingUpdate {
         .anyMatch(
             task ->
                 isRunning(task)
-                    && sickNodes.holdsDataOnBlockedNode(task.task(), service.service().spec()));
+                    && blockedNodes.holdsDataOnBlockedNode(task.task(), service.service().spec()));
   }
 
   private Optional<SlotTask> bestUpToDateTask(SlotTasks slot) {
@@ -310,10 +313,10 @@ final class RollingUpdate {
       if (freeParallelism-- <= 0) {
         return;
       }
-      if (slot.wantedTasks().stream().anyMatch(service.plan()::hasStateChange)) {
+      if (slot.wantedTasks().stream().anyMatch(service.plan()::changesDesiredState)) {
         continue;
       }
-      service.createWaiting(
+      service.createReadyTask(
           slot.slot().number(),
           slot.slot().node(),
           service.now(),
@@ -368,10 +371,10 @@ final class RollingUpdate {
   private boolean failIfTooManyFailures(List<SlotTasks> slots, UpdateLoad otherLoad) {
     long affected = countAffected(slots) + otherLoad.affected();
     List<SlotTask> failed = slots.stream().flatMap(slot -> failedIn(slot).stream()).toList();
-    SlotTask last = failures.firstOverRatio(failed, affected).orElse(null);
-    if (last != null) {
-      transitions.fail(last, isOfUpdate(last) && failures.endedEarly(last));
+    SlotTask decisive = failures.firstOverMaxRatio(failed, affected).orElse(null);
+    if (decisive != null) {
+      transitions.fail(decisive, isOfUpdate(decisive) && failures.endedEarly(decisive));
     }
-    return last != null;
+    return decisive != null;
   }
 }

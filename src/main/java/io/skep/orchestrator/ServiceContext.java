@@ -157,7 +157,7 @@ record ServiceContext(
    */
   OptionalLong dataMoveStopIndex(SlotTask task) {
     return Stream.concat(
-            Moves.moveStopping(view, task.task()).map(Versioned::desiredIndex).stream(),
+            Moves.moveRequiringStop(view, task.task()).map(Versioned::desiredIndex).stream(),
             view.shared().homes().switchBackIndex(task.task()).stream())
         .mapToLong(Long::longValue)
         .filter(index -> index > task.versioned().createdIndex())
@@ -191,7 +191,7 @@ record ServiceContext(
   }
 
   /** Creates a task that waits in state READY until it is due. */
-  void createWaiting(
+  void createReadyTask(
       long slot, @Nullable NodeId node, Instant notBefore, @Nullable TaskId replaces, long cause) {
     UpdateStatus status = service().updateStatus();
     if (replaces != null

@@ -45,7 +45,7 @@ public final class SpecDrift {
     if (task.revision() == service.revision()) {
       return false;
     }
-    if (task.revision() < RebalanceLabel.moveRevision(service.spec(), task.slot())
+    if (task.revision() < RebalanceLabel.requestedAtRevision(service.spec(), task.slot())
         || view.shared().homes().mustReturnToData(task)
         || !DockerSocketLabels.of(service.spec())
             .equals(DockerSocketLabels.of(task.serviceLabels(), task.spec()))
@@ -66,7 +66,7 @@ public final class SpecDrift {
    * Whether the canary task must not be listed as up to date. With a running canary in every slot,
    * the Docker CLI would wrongly report that the update has converged.
    */
-  public static boolean wouldLookConverged(Service service, Task task) {
+  public static boolean isHiddenCanary(Service service, Task task) {
     return service.isCanary(task.revision())
         && task.state() == TaskState.RUNNING
         && CanaryPolicy.of(service.spec())

@@ -88,7 +88,7 @@ public final class TaskReaper implements Planner<ServiceId> {
             .distinct()
             .boxed()
             .sorted(Comparator.reverseOrder())
-            .limit(HistoryLength.ofRuns(limits, view, job.value()))
+            .limit(HistoryLength.ofJobRuns(limits, view, job.value()))
             .reduce(currentRun, Math::min);
     boolean overTaskLimit = view.tasks().size() > limits.max(Limit.ENDED_TASKS);
     List<SlotTasks> kept = new ArrayList<>();

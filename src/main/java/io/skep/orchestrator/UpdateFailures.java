@@ -21,7 +21,7 @@ final class UpdateFailures {
   }
 
   /** Returns the first of the failed tasks with which the failure ratio was exceeded, if any. */
-  Optional<SlotTask> firstOverRatio(List<SlotTask> failedTasks, long affectedSlots) {
+  Optional<SlotTask> firstOverMaxRatio(List<SlotTask> failedTasks, long affectedSlots) {
     if (FailureAction.CONTINUE.is(config.failureAction())) {
       return Optional.empty();
     }

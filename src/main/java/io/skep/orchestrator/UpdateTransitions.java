@@ -74,7 +74,7 @@ record UpdateTransitions(
     long revision = context.service().revision();
     return canRollBack
         ? new RollBackFailedUpdate(
-            revision, next, RollbackCredentials.keepsCurrent(context.view(), context.id()))
+            revision, next, RollbackCredentials.keepsRegistryAuth(context.view(), context.id()))
         : new SetUpdateStatus(revision, next);
   }
 
@@ -82,9 +82,11 @@ record UpdateTransitions(
   void complete(List<SlotTask> tasksOfUpdate) {
     boolean rollingBack = isState(UpdateState.ROLLBACK_STARTED);
     // If the clock was set back, the service's updatedAt is in the future and must delay nothing.
-    Instant began = context.service().updatedAt();
+    Instant rollbackStart = context.service().updatedAt();
     Instant completeAt =
-        rollingBack && !began.isAfter(context.now()) ? began.plus(MIN_ROLLBACK_TIME) : Instant.MIN;
+        rollingBack && !rollbackStart.isAfter(context.now())
+            ? rollbackStart.plus(MIN_ROLLBACK_TIME)
+            : Instant.MIN;
     for (SlotTask task : tasksOfUpdate) {
       Instant settledAt =
           timeout.hasTimedOut(task)
@@ -105,7 +107,7 @@ record UpdateTransitions(
             status == null ? null : status.startedAt(),
             context.now(),
             rollingBack
-                ? "rollback completed" + CanaryOutcome.rollbackMessageSuffix(status)
+                ? "rollback completed" + CanaryOutcome.failureReasonSuffix(status)
                 : "update completed"),
         context.desiredStateIndex());
   }

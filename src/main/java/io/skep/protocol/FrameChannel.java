@@ -83,14 +83,14 @@ public final class FrameChannel implements FrameStream.Sender {
 
   /** Reads frames until the connection fails or closes, and returns the reason. */
   private String read(Consumer<FrameStream.Event> actor) {
-    Runnable done = readPermits::release;
+    Runnable acknowledge = readPermits::release;
     try {
       while (true) {
         Optional<Frame> frame =
             FrameCodec.decode(new String(channel.read(MAX_FRAME_BYTES), StandardCharsets.UTF_8));
         if (frame.isPresent() && !ended) {
           readPermits.acquireUninterruptibly();
-          actor.accept(new FrameStream.Event.Received(frame.get(), done));
+          actor.accept(new FrameStream.Event.Received(frame.get(), acknowledge));
         }
       }
     } catch (IOException | FrameException e) {

@@ -102,7 +102,7 @@ public final class FrameCodec {
     try {
       Frame frame = READER.readValue(text);
       if (frame == null) {
-        LOG.info("ignored a frame of unknown type: {}", beginning(text));
+        LOG.info("ignored a frame of unknown type: {}", excerpt(text));
         return Optional.empty();
       }
       if (requiredFields(frame).anyMatch(Objects::isNull)) {
@@ -147,7 +147,7 @@ public final class FrameCodec {
     };
   }
 
-  private static String beginning(String text) {
+  private static String excerpt(String text) {
     return text.substring(0, Math.min(text.length(), 40));
   }
 

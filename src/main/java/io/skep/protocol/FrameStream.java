@@ -65,7 +65,7 @@ public final class FrameStream {
 
   /** Starts the actor with a queue for its frames; {@code wrap} makes events its messages. */
   private static <M> Flow<Message, Message, NotUsed> connect(
-      Function<Sender, CompletionStage<ActorRef<M>>> actor,
+      Function<Sender, CompletionStage<ActorRef<M>>> startActor,
       Function<Event, M> wrap,
       Materializer materializer) {
     var queue =
@@ -76,22 +76,22 @@ public final class FrameStream {
                     OPEN_TIMEOUT.multipliedBy(2),
                     StreamSubscriptionTimeoutTerminationMode.cancel()))
             .run(materializer);
-    Sender frames = new QueueOut(queue.first());
+    Sender frames = new QueueSender(queue.first());
     Source<Message, NotUsed> out =
         Source.fromPublisher(queue.second())
             .map(frame -> TextMessage.create(FrameCodec.encode(frame)));
-    CompletionStage<Flow<Message, Message, NotUsed>> both =
-        actor
+    CompletionStage<Flow<Message, Message, NotUsed>> duplex =
+        startActor
             .apply(frames)
             .thenApply(
                 ref -> Flow.fromSinkAndSourceCoupled(inboundSink(ref, wrap, materializer), out));
-    both.whenComplete(
+    duplex.whenComplete(
         (flow, failure) -> {
           if (failure != null) {
             frames.end();
           }
         });
-    return Flow.completionStageFlow(both).mapMaterializedValue(used -> NotUsed.getInstance());
+    return Flow.completionStageFlow(duplex).mapMaterializedValue(used -> NotUsed.getInstance());
   }
 
   private static <M> Sink<Message, NotUsed> inboundSink(
@@ -134,7 +134,7 @@ public final class FrameStream {
     return all.append(chunk);
   }
 
-  private record QueueOut(BoundedSourceQueue<Frame> queue) implements Sender {
+  private record QueueSender(BoundedSourceQueue<Frame> queue) implements Sender {
     @Override
     public boolean send(Frame frame) {
       return queue.offer(frame).isEnqueued();

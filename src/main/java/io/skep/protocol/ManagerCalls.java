@@ -8,7 +8,7 @@ import org.apache.pekko.util.ByteString;
 /** The requests of an agent to a manager's control port, with mutual TLS. */
 public interface ManagerCalls {
   /** The error when a manager accepts the connection but ends it without a reason. */
-  String HUNG_UP = "they do not answer, or close the connection";
+  String NO_ANSWER_MESSAGE = "they do not answer, or close the connection";
 
   /**
    * Opens a session with the manager at {@code host:port}. The result completes when the session is

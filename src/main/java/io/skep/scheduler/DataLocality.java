@@ -63,17 +63,17 @@ record DataLocality(
 
   /** Returns the choice for a task; empty if nothing ties it to a node. */
   Optional<Choice> choose(Task task) {
-    Optional<Choice> baseChoice = withoutMoves(task);
+    Optional<Choice> baseChoice = chooseIgnoringMoves(task);
     return view.shared().moves().underWay().isEmpty()
         ? baseChoice
-        : duringMoves(task, baseChoice).or(() -> baseChoice);
+        : waitForMoves(task, baseChoice).or(() -> baseChoice);
   }
 
   /**
    * Makes a task wait while its volumes move to another node, or while a node that it could go to
    * has a copy that the move has made unusable. Empty if no move affects the task.
    */
-  private Optional<Choice> duringMoves(Task task, Optional<Choice> baseChoice) {
+  private Optional<Choice> waitForMoves(Task task, Optional<Choice> baseChoice) {
     MoveSpec.Host to = Moves.dataDestination(view, task).orElse(null);
     boolean mayLeaveFreely =
         view.service(task.serviceId())
@@ -81,7 +81,7 @@ record DataLocality(
                 service -> DataPolicy.of(service.value().spec()) instanceof DataPolicy.MoveFreely)
             .isPresent();
     if (to != null
-        && (Moves.moveStopping(view, task).isPresent()
+        && (Moves.moveRequiringStop(view, task).isPresent()
             || (!mayLeaveFreely && baseChoice.orElse(null) instanceof LeaveData))) {
       return Optional.of(
           new Wait(to.id(), "waiting for its data to move to " + to.hostname(), null));
@@ -101,14 +101,14 @@ record DataLocality(
         .map(node -> new Wait(node.id(), WAITING_FOR_MOVE, null));
   }
 
-  private Optional<Choice> withoutMoves(Task task) {
+  private Optional<Choice> chooseIgnoringMoves(Task task) {
     return chooseForBackup(task)
         .or(() -> chooseForJob(task))
         .or(
             () ->
                 homes(task).stream()
                     .findFirst()
-                    .or(() -> NamedHomes.homeWithoutMounts(view, task))
+                    .or(() -> NamedHomes.homeOfVolumelessTask(view, task))
                     .flatMap(
                         home ->
                             view.service(task.serviceId())
@@ -133,17 +133,18 @@ record DataLocality(
       return Optional.empty();
     }
     LocalData data = new LocalData(view);
-    SlotUse user =
+    SlotUse backedUpSlot =
         new VolumeBackups(data).sourceOf(task).map(VolumeBackups.Source::slotUse).orElse(null);
-    if (user == null) {
+    if (backedUpSlot == null) {
       return Optional.empty();
     }
     String lost =
-        "waiting until %s has its data; see skep why %s".formatted(user.slotName(), user.service());
-    return data.home(user)
+        "waiting until %s has its data; see skep why %s"
+            .formatted(backedUpSlot.slotName(), backedUpSlot.service());
+    return data.home(backedUpSlot)
         .map(
             home ->
-                data.hasUnresolvedLoss(user)
+                data.hasUnresolvedLoss(backedUpSlot)
                     ? new Wait(home.node(), lost, null)
                     : choose(task, job, home, new DataPolicy.Never()));
   }
@@ -205,7 +206,7 @@ record DataLocality(
     }
     if (!(policy instanceof DataPolicy.Never)
         && task.isMadeByUpdate()
-        && RebalanceLabel.moveRevision(service.spec(), task.slot()) == task.revision()) {
+        && RebalanceLabel.requestedAtRevision(service.spec(), task.slot()) == task.revision()) {
       return new LeaveData("moved by skep rebalance");
     }
     List<Claim> slotClaims = slotClaims(task, node);
@@ -316,12 +317,12 @@ record DataLocality(
   private Choice waitWithTimeout(
       Duration timeout, Task task, FilterPipeline pipeline, NodeInfo node, Home home, String why) {
     // Read the time from the swarm state, because only that is corrected when the clock jumps.
-    Instant changed = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
+    Instant nodeChangedAt = view.node(node.id()).map(it -> it.value().updatedAt()).orElse(now);
     // Time spent ready but unhealthy does not count, so that a reboot does not cost the data.
     boolean isUnhealthy = !ConditionFilter.of(TaskGroup.of(task)).isHealthy(node);
     boolean countsFromChange =
-        changed.isBefore(task.createdAt()) ? node.node().isDown() : isUnhealthy;
-    Instant since = countsFromChange ? changed : task.createdAt();
+        nodeChangedAt.isBefore(task.createdAt()) ? node.node().isDown() : isUnhealthy;
+    Instant since = countsFromChange ? nodeChangedAt : task.createdAt();
     // Restart a timeout that expired without a leader: after a power cut the node may be booting.
     Instant until = (since.plus(timeout).isBefore(leaderSince) ? leaderSince : since).plus(timeout);
     String end =

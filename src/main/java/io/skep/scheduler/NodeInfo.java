@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** A node with its free resources. Mutable; belongs to one {@link Scheduler}. */
 final class NodeInfo {
   private final NodeId id;
-  private final Supplier<BlockedNodes> sickNodes;
+  private final Supplier<BlockedNodes> blockedNodes;
   private Node node;
   private boolean available;
   private ConstrainedNode constraintFacts;
@@ -28,8 +28,8 @@ final class NodeInfo {
   private final Map<ServiceId, Integer> activeByService = new HashMap<>();
   private final Map<HostModePort, Integer> ports = new HashMap<>();
 
-  NodeInfo(NodeId id, Node node, Supplier<BlockedNodes> sickNodes) {
-    this.sickNodes = sickNodes;
+  NodeInfo(NodeId id, Node node, Supplier<BlockedNodes> blockedNodes) {
+    this.blockedNodes = blockedNodes;
     this.id = id;
     this.node = node;
     this.available = isAvailable(node);
@@ -76,7 +76,7 @@ final class NodeInfo {
 
   /** Returns a reported fault of the node, such as a full disk, that keeps tasks from starting. */
   Optional<NodeCondition> blockingCondition(boolean usesNetworks) {
-    return sickNodes.get().blockingCondition(node, usesNetworks);
+    return blockedNodes.get().blockingCondition(node, usesNetworks);
   }
 
   ConstrainedNode constraintFacts() {

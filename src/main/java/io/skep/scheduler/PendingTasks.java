@@ -28,7 +28,7 @@ final class PendingTasks {
   private long nextPosition;
 
   /** The deferred tasks, by the service whose changes trigger their retry. */
-  private final Map<ServiceId, Set<TaskId>> held = new HashMap<>();
+  private final Map<ServiceId, Set<TaskId>> deferred = new HashMap<>();
 
   private final Map<TaskId, Instant> deadlines = new HashMap<>();
   private final Map<TaskId, String> reasons = new HashMap<>();
@@ -77,14 +77,14 @@ final class PendingTasks {
   }
 
   /** Defers the task to the next round, and requests a round when its service changes. */
-  void retryEachRound(TaskId id) {
+  void deferToNextRound(TaskId id) {
     markTried(id);
     retryOnChangeOf(id, task(id).serviceId());
   }
 
   /** Requests a round for a deferred task when the given service or one of its tasks changes. */
   void retryOnChangeOf(TaskId id, ServiceId service) {
-    held.computeIfAbsent(service, key -> new HashSet<>()).add(id);
+    deferred.computeIfAbsent(service, key -> new HashSet<>()).add(id);
   }
 
   /** Requests a round for a deferred task at the given time. */
@@ -93,7 +93,7 @@ final class PendingTasks {
   }
 
   void serviceChanged(ServiceId service) {
-    Optional.ofNullable(held.remove(service)).ifPresent(ids -> ids.forEach(this::tryAgain));
+    Optional.ofNullable(deferred.remove(service)).ifPresent(ids -> ids.forEach(this::tryAgain));
   }
 
   private void tryAgain(TaskId id) {
@@ -117,7 +117,7 @@ final class PendingTasks {
 
   /** Returns the tasks for a new round, the oldest first. */
   List<TaskId> takeTasksToTry() {
-    List.copyOf(held.keySet()).forEach(this::serviceChanged);
+    List.copyOf(deferred.keySet()).forEach(this::serviceChanged);
     List<TaskId> due = List.copyOf(mayHaveCapacity ? all.keySet() : untried.values());
     mayHaveCapacity = false;
     deadlines.clear();
@@ -125,8 +125,8 @@ final class PendingTasks {
   }
 
   /** Follows a jump of the wall clock, given the tasks with their shifted times. */
-  void onClockJump(Duration step, Map<TaskId, Versioned<Task>> moved) {
-    all.replaceAll(moved::getOrDefault);
+  void onClockJump(Duration step, Map<TaskId, Versioned<Task>> adjusted) {
+    all.replaceAll(adjusted::getOrDefault);
     deadlines.replaceAll((_, time) -> time.plus(step));
   }
 }

@@ -36,8 +36,8 @@ public final class PlacementReplay {
 
   /** Old events record no round; then assumes that the scheduler knew all preceding events. */
   private static SchedulingRound round(LoggedEvent assigned, TaskAssigned event) {
-    SchedulingRound known = event.round();
-    return known == null ? new SchedulingRound(assigned.index() - 1, 0) : known;
+    SchedulingRound recorded = event.round();
+    return recorded == null ? new SchedulingRound(assigned.index() - 1, 0) : recorded;
   }
 
   /** Access to the swarm's state (a view) before the round, and to the event log after it. */
@@ -66,17 +66,17 @@ public final class PlacementReplay {
     SwarmView view = startingView(history);
     Iterator<LoggedEvent> log = history.after(view.index());
     Scheduler scheduler = Scheduler.of(view);
-    Map<Integer, LoggedEvent> earlier = new TreeMap<>();
+    Map<Integer, LoggedEvent> earlierByTurn = new TreeMap<>();
     while (log.hasNext()) {
       LoggedEvent next = log.next();
       if (next.index() <= schedulingRound.seen()) {
         view = view.apply(next);
         scheduler.applyEvents(view, List.of(next));
-      } else if (!collectEarlier(next, earlier)) {
+      } else if (!collectEarlier(next, earlierByTurn)) {
         break;
       }
     }
-    earlier.values().forEach(other -> applyAssignment(scheduler, other));
+    earlierByTurn.values().forEach(other -> applyAssignment(scheduler, other));
     Instant now = Optional.ofNullable(event.status().timestamp()).orElse(Instant.EPOCH);
     TaskId id = new TaskId(assigned.id());
     Optional<Task> pending = view.task(id).map(Versioned::value);
@@ -89,20 +89,20 @@ public final class PlacementReplay {
   }
 
   /** Collects an assignment with an earlier turn in this round; false once the round is over. */
-  private boolean collectEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlier) {
+  private boolean collectEarlier(LoggedEvent next, Map<Integer, LoggedEvent> earlierByTurn) {
     if (!(next.recorded().event() instanceof TaskAssigned other)) {
       return true;
     }
     SchedulingRound otherRound = round(next, other);
     if (otherRound.seen() == schedulingRound.seen() && otherRound.turn() < schedulingRound.turn()) {
-      earlier.put(otherRound.turn(), next);
+      earlierByTurn.put(otherRound.turn(), next);
     }
     return otherRound.seen() <= schedulingRound.seen();
   }
 
   private static void applyAssignment(Scheduler scheduler, LoggedEvent logged) {
     if (logged.recorded().event() instanceof TaskAssigned other) {
-      scheduler.assume(new TaskId(logged.id()), other.nodeId(), other.resources());
+      scheduler.assumePlaced(new TaskId(logged.id()), other.nodeId(), other.resources());
     }
   }
 }

@@ -44,7 +44,7 @@ final class PlacementRound {
   private final List<Waiting> waiting = new ArrayList<>();
   private final List<TaskId> preassigned = new ArrayList<>();
   private final Map<TaskGroup.Key, List<TaskId>> groups = new LinkedHashMap<>();
-  private final Map<TaskId, String> leaveReasons = new HashMap<>();
+  private final Map<TaskId, String> reasonsToLeaveData = new HashMap<>();
 
   /** Claims that hold a place under max-replicas-per-node for tasks that wait for that node. */
   private final List<Claim> placeholders = new ArrayList<>();
@@ -63,24 +63,24 @@ final class PlacementRound {
     Task task = pending.task(id);
     Optional<String> awaitedService = startOrder.awaitedService(task);
     if (awaitedService.isPresent()) {
-      pending.retryEachRound(id);
+      pending.deferToNextRound(id);
       locality
           .view()
           .serviceNamed(awaitedService.get())
           .ifPresent(service -> pending.retryOnChangeOf(id, service));
       wait(id, StartOrder.waitingMessage(awaitedService.get()));
     } else if (needsOldTaskToStop(task)) {
-      pending.retryEachRound(id);
+      pending.deferToNextRound(id);
       wait(id, TaskStatus.NEEDS_RESOURCES);
     } else if (task.nodeId() != null) {
       if (Moves.excludedNodes(locality.view(), task).contains(task.nodeId())) {
-        pending.retryEachRound(id);
+        pending.deferToNextRound(id);
         wait(id, DataLocality.WAITING_FOR_MOVE);
       } else {
         preassigned.add(id);
       }
-    } else if (predecessors.awaitsRelatedCommands(pending.versioned(id))) {
-      pending.retryEachRound(id);
+    } else if (predecessors.awaitsOrchestrator(pending.versioned(id))) {
+      pending.deferToNextRound(id);
     } else {
       switch (locality.choose(task).orElse(null)) {
         case null ->
@@ -92,7 +92,7 @@ final class PlacementRound {
             reserve(id, ResourceDemand.of(TaskGroup.of(task)), node);
         case DataLocality.Wait wait -> waitForData(id, wait);
         case DataLocality.LeaveData(String why) -> {
-          leaveReasons.put(id, why);
+          reasonsToLeaveData.put(id, why);
           addToGroup(id);
         }
       }
@@ -157,7 +157,7 @@ final class PlacementRound {
   }
 
   private void waitForData(TaskId id, DataLocality.Wait wait) {
-    pending.retryEachRound(id);
+    pending.deferToNextRound(id);
     wait(id, wait.error());
     Optional.ofNullable(wait.until()).ifPresent(until -> pending.retryAt(id, until));
     Task task = pending.task(id);
@@ -240,7 +240,7 @@ final class PlacementRound {
     for (TaskId id : ids.subList(next, ids.size())) {
       wait(id, error);
       if (hasData) {
-        pending.retryEachRound(id); // Placeholders, or the policy on leaving data, may change.
+        pending.deferToNextRound(id); // Placeholders, or the policy on leaving data, may change.
       }
     }
   }
@@ -263,7 +263,7 @@ final class PlacementRound {
     VolumeFilter volumes = volumeFilter(task);
     FilterPipeline otherFilters = FilterPipeline.of(group);
     FilterPipeline pipeline = otherFilters.and(volumes);
-    NodeId rejectingNode =
+    NodeId nodeThatRejectedVolume =
         Optional.ofNullable(task.replaces())
             .flatMap(locality.view()::task)
             .filter(old -> old.value().wasRejectedForVolume())
@@ -272,7 +272,8 @@ final class PlacementRound {
     ToIntFunction<NodeInfo> penalty =
         node ->
             failures.penalty(node.id(), group.key(), locality.now())
-                + (node.id().equals(rejectingNode) || !ConditionFilter.of(group).isHealthy(node)
+                + (node.id().equals(nodeThatRejectedVolume)
+                        || !ConditionFilter.of(group).isHealthy(node)
                     ? 1
                     : 0);
     boolean rebalanced = predecessors.isRebalanced(task);
@@ -280,7 +281,7 @@ final class PlacementRound {
     Optional<NodeInfo> best =
         nodes.values().stream()
             .filter(node -> !rebalanced && penalty.applyAsInt(node) == 0)
-            .filter(node -> pipeline.fits(node) && volumes.avoidsVolumeMove(node))
+            .filter(node -> pipeline.fits(node) && volumes.hasVolumeAttached(node))
             .findFirst()
             .or(
                 () ->
@@ -311,7 +312,7 @@ final class PlacementRound {
 
   private void reserve(TaskId id, ResourceDemand resourceDemand, NodeInfo node) {
     Task task = pending.task(id);
-    String why = leaveReasons.getOrDefault(id, "its other volumes are elsewhere");
+    String why = reasonsToLeaveData.getOrDefault(id, "its other volumes are elsewhere");
     Claim claim =
         resourceDemand.activeClaim(
             node.id(), node.genericResources().choose(resourceDemand.reservation().generic()));

@@ -254,7 +254,7 @@ public final class Scheduler {
     NodeId preferred =
         new SlotPredecessors(locality.view(), slots).preferredNode(task).orElse(null);
     List<Verdict> verdicts =
-        withVolumes(
+        withClusterVolumes(
             verdicts(TaskGroup.of(task), preferred, now),
             VolumeFilter.of(locality.volumes(), task));
     return switch (locality.choose(task).orElse(null)) {
@@ -270,7 +270,7 @@ public final class Scheduler {
     };
   }
 
-  private List<Verdict> withVolumes(List<Verdict> verdicts, VolumeFilter filter) {
+  private List<Verdict> withClusterVolumes(List<Verdict> verdicts, VolumeFilter filter) {
     if (!filter.appliesToGroup()) { // it mounts no cluster volumes
       return verdicts;
     }
@@ -282,7 +282,7 @@ public final class Scheduler {
                     new Verdict.Check(filter.name(), filter.choose(node.apply(each)).refusal())))
         .sorted(
             Comparator.comparing((Verdict each) -> !each.fits())
-                .thenComparing(each -> !filter.avoidsVolumeMove(node.apply(each))))
+                .thenComparing(each -> !filter.hasVolumeAttached(node.apply(each))))
         .toList();
   }
 
@@ -292,7 +292,7 @@ public final class Scheduler {
   }
 
   /** Assigns a pending task to this node, as if {@link #place} had decided so. */
-  void assume(TaskId id, NodeId nodeId, @Nullable List<GenericResource> resources) {
+  void assumePlaced(TaskId id, NodeId nodeId, @Nullable List<GenericResource> resources) {
     if (pending.contains(id)) {
       setClaim(
           id, ResourceDemand.of(TaskGroup.of(pending.task(id))).activeClaim(nodeId, resources));

@@ -26,13 +26,13 @@ import java.util.function.Predicate;
 final class SlotPredecessors {
   private final SwarmView view;
   private final SlotIndex slots;
-  private final BlockedNodes sickNodes;
+  private final BlockedNodes blockedNodes;
   private final Map<ServiceId, Long> filledSlotCounts = new HashMap<>();
 
   SlotPredecessors(SwarmView view, SlotIndex slots) {
     this.view = view;
     this.slots = slots;
-    this.sickNodes = new BlockedNodes(view);
+    this.blockedNodes = new BlockedNodes(view);
   }
 
   /**
@@ -40,7 +40,7 @@ final class SlotPredecessors {
    * stored one by one, and two kinds affect placement: the stop of the task's predecessor, and the
    * tasks of other slots, which must be able to return to their local volumes.
    */
-  boolean awaitsRelatedCommands(Versioned<Task> entry) {
+  boolean awaitsOrchestrator(Versioned<Task> entry) {
     Task task = entry.value();
     Service service = view.service(task.serviceId()).map(Versioned::value).orElse(null);
     if (service != null && isScalingToZero(service)) {
@@ -61,7 +61,7 @@ final class SlotPredecessors {
           && slots.tasksInSlotOf(view, task).stream()
               .filter(other -> other.value().desired() != TaskState.REMOVE)
               .filter(other -> other.createdIndex() < entry.createdIndex())
-              .filter(other -> !sickNodes.holdsDataOnBlockedNode(other.value(), service.spec()))
+              .filter(other -> !blockedNodes.holdsDataOnBlockedNode(other.value(), service.spec()))
               // active: not yet told to stop
               .anyMatch(other -> Claim.of(other.value()).filter(Claim::active).isPresent());
     }
@@ -76,7 +76,7 @@ final class SlotPredecessors {
    * other services do. Empty for a forced update or a rebalance, which are meant to move tasks.
    */
   Optional<NodeId> preferredNode(Task task) {
-    if (!task.isMadeByUpdate() || PinnedImage.in(task.spec()).isEmpty() || isRebalanced(task)) {
+    if (!task.isMadeByUpdate() || PinnedImage.ofTask(task.spec()).isEmpty() || isRebalanced(task)) {
       return Optional.empty();
     }
     return slots.tasksInSlotOf(view, task).stream()
@@ -99,7 +99,7 @@ final class SlotPredecessors {
             .filter(old -> old.value().state() == TaskState.REJECTED)
             .isPresent();
     return new SlotContainers(view)
-        .containerDonor(task)
+        .taskToReuse(task)
         .map(previous -> previous.task().nodeId())
         .filter(node -> !isRebalanced(task) && !(wasRejected && hasFailures.test(node)));
   }
@@ -110,7 +110,8 @@ final class SlotPredecessors {
         && view.service(task.serviceId())
             .filter(
                 it ->
-                    RebalanceLabel.moveRevision(it.value().spec(), task.slot()) == task.revision())
+                    RebalanceLabel.requestedAtRevision(it.value().spec(), task.slot())
+                        == task.revision())
             .isPresent();
   }
 

@@ -61,10 +61,10 @@ final class Verdicts {
 
   /** Compares the branches as {@link SpreadTree} does: fewer tasks first, then by label. */
   private static int byBranches(Verdict a, Verdict b) {
-    Comparator<Branch> emptier =
+    Comparator<Branch> fewerTasksFirst =
         Comparator.comparingInt(Branch::tasks).thenComparing(Branch::value);
     for (int depth = 0; depth < a.branches().size(); depth++) {
-      int order = emptier.compare(a.branches().get(depth), b.branches().get(depth));
+      int order = fewerTasksFirst.compare(a.branches().get(depth), b.branches().get(depth));
       if (order != 0) {
         return order;
       }

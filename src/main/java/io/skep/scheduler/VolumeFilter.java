@@ -117,7 +117,7 @@ record VolumeFilter(
   }
 
   /** Whether a chosen single-node volume is already attached to this node. */
-  boolean avoidsVolumeMove(NodeInfo node) {
+  boolean hasVolumeAttached(NodeInfo node) {
     return choose(node).volumes().stream()
         .map(each -> volume(each.id()))
         .anyMatch(
@@ -217,11 +217,11 @@ record VolumeFilter(
   }
 
   /** Whether the using task must leave its node, or can follow the volume to the target node. */
-  private boolean willYield(VolumeUses.Use use, NodeInfo to) {
+  private boolean willYield(VolumeUses.Use use, NodeInfo target) {
     return VolumeYielding.mustLeave(uses.view(), use.task(), task, use.node())
-        || (VolumeYielding.mayFollow(uses.view(), use.task(), task, use.node(), to.id())
+        || (VolumeYielding.mayFollow(uses.view(), use.task(), task, use.node(), target.id())
             && FilterPipeline.of(VolumeYielding.replacement(uses.view(), use.task()).orElseThrow())
-                .fits(to));
+                .fits(target));
   }
 
   private String hostname(NodeId node) {

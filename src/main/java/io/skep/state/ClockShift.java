@@ -82,7 +82,7 @@ public final class ClockShift {
         v.index(),
         v.cluster(),
         shiftEntries(v.nodes(), this::shiftNode),
-        mapValues(v.services(), each -> each.shifted(shiftService(each.value()), 0)),
+        mapValues(v.services(), each -> each.withClockShift(shiftService(each.value()), 0)),
         shiftEntries(v.tasks(), this::shiftTask),
         v.serviceNames(),
         v.tasksByService(),
@@ -198,7 +198,7 @@ public final class ClockShift {
             each ->
                 each.value().state().hasEnded()
                     ? each
-                    : each.shifted(shiftDeployment(each.value()), 0)),
+                    : each.withClockShift(shiftDeployment(each.value()), 0)),
         mapValues(before.underWay(), changes -> mapValues(changes, this::shiftApplied)));
   }
 
@@ -230,7 +230,7 @@ public final class ClockShift {
 
   private <K, T> PMap<K, Versioned<T>> shiftEntries(
       PMap<K, Versioned<T>> map, UnaryOperator<T> shifter) {
-    return mapValues(map, each -> each.shifted(shifter.apply(each.value()), millis));
+    return mapValues(map, each -> each.withClockShift(shifter.apply(each.value()), millis));
   }
 
   private static <K, V> PMap<K, V> mapValues(PMap<K, V> map, UnaryOperator<V> change) {

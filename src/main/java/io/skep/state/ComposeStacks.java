@@ -64,7 +64,7 @@ public record ComposeStacks(SwarmView view) {
    */
   public Optional<Map<String, String>> labels(Task task) {
     Map<String, String> serviceLabels = ReadableViews.serviceLabels(view, task);
-    return ComposeService.key(task.serviceName(), serviceLabels, task.spec())
+    return ComposeService.keyInFile(task.serviceName(), serviceLabels, task.spec())
         .map(
             key ->
                 Map.of(
@@ -103,7 +103,7 @@ public record ComposeStacks(SwarmView view) {
   }
 
   /** Returns the tasks, including ended ones, whose container has this name in Compose. */
-  public List<TaskId> tasksNamed(String name) {
+  public List<TaskId> tasksByContainerName(String name) {
     return servicesByStack()
         .flatMap(each -> view.tasksOf(each.getValue()).stream())
         .filter(
@@ -117,7 +117,7 @@ public record ComposeStacks(SwarmView view) {
 
   /** Whether several services have a container of this name, as two stacks from one file may. */
   public boolean isNameAmbiguous(String name) {
-    return tasksNamed(name).stream()
+    return tasksByContainerName(name).stream()
             .flatMap(id -> view.task(id).stream())
             .map(task -> task.value().serviceId())
             .distinct()
@@ -134,7 +134,7 @@ public record ComposeStacks(SwarmView view) {
     if (!old.isFromComposeUp()) {
       return Optional.empty();
     }
-    return view.serviceNamed(old.nameInStack())
+    return view.serviceNamed(old.stackServiceName())
         .map(this::service)
         .filter(it -> ComposeService.isOfComposeFile(it.spec()))
         .filter(it -> old.isPredecessorOf(it.name(), it.createdAt()))

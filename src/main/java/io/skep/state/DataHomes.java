@@ -107,9 +107,9 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
           case ServiceEvent.ServiceUpdated updated
               // A NOTE changes only credentials or declared replicas.
               when updated.minor() != ServiceEvent.ServiceUpdated.Minor.NOTE -> {
-            Optional<DataHomes> settled =
+            Optional<DataHomes> finalized =
                 homes.updateAllSlots(after, logged, SlotData::withMoveFinal);
-            yield settled.orElse(homes).applyHostsLabel(after, logged).or(() -> settled);
+            yield finalized.orElse(homes).applyHostsLabel(after, logged).or(() -> finalized);
           }
           case ServiceEvent.UpdateStatusChanged changed
               when changed.status().completedAt() != null ->
@@ -161,7 +161,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
   }
 
   private DataHomes with(Task task, SlotData data) {
-    return with(OneOffNames.originName(task.serviceName()), task.slot(), data);
+    return with(OneOffNames.realServiceName(task.serviceName()), task.slot(), data);
   }
 
   private DataHomes with(String name, long slot, SlotData data) {
@@ -207,7 +207,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     // A task that starts after its service was removed serves nobody, so it changes no home.
     boolean isRunning =
         status.state() == TaskState.RUNNING
-            && (view.service(OneOffNames.originService(task.serviceId())).isPresent()
+            && (view.service(OneOffNames.realServiceId(task.serviceId())).isPresent()
                 || !view.supports(Feature.VOLUME_RECORDS));
     if (!hasStarted(status)) {
       return Optional.empty();
@@ -236,7 +236,7 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         homes.remove(source);
       } else if (old == null || (isRunning && old.writer() < entry.createdIndex())) {
         SlotData.Home next = newHome(source, entry, id, view.node(id).orElseThrow().value());
-        homes.put(source, old == null ? next : next.succeeding(old));
+        homes.put(source, old == null ? next : next.inheritFrom(old));
       }
     }
     List<SlotData.Home> retainedHomes =
@@ -265,12 +265,12 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
     if (OneOffNames.isOneOff(task.serviceId())
         && view.shared()
             .homes()
-            .of(OneOffNames.originName(task.serviceName()))
+            .of(OneOffNames.realServiceName(task.serviceName()))
             .containsKey(task.slot())) {
       return false; // A one-off task (skep run) can only give a slot its first home.
     }
     return task.slot() > 0
-        || view.service(OneOffNames.originService(task.serviceId()))
+        || view.service(OneOffNames.realServiceId(task.serviceId()))
             .map(service -> service.value().spec().mode())
             .map(ServiceMode::replicatedJob)
             .isPresent();
@@ -300,8 +300,8 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
         Optional.ofNullable(node.description()).map(NodeDescription::platform);
     TaskContext context =
         new TaskContext(
-            OneOffNames.originService(task.serviceId()).value(),
-            OneOffNames.originName(task.serviceName()),
+            OneOffNames.realServiceId(task.serviceId()).value(),
+            OneOffNames.realServiceName(task.serviceName()),
             task.serviceLabels(),
             id.value(),
             Moves.host(id, node).hostname(),
@@ -330,31 +330,33 @@ public record DataHomes(PMap<String, PMap<Long, SlotData>> services) {
    * after a restore, took the data to that host.
    */
   DataHomes withSlotReturned(
-      SlotUse user, String volume, DataHost host, long index, boolean followsMove) {
-    SlotData data = of(user.service()).getOrDefault(user.slot(), SlotData.NONE);
+      SlotUse slotUse, String volume, DataHost host, long index, boolean followsMove) {
+    SlotData data = of(slotUse.service()).getOrDefault(slotUse.slot(), SlotData.NONE);
     SlotData.Home newHome =
         new SlotData.Home(
-            user.source(),
-            user.source().equals(AnonymousVolumes.PLACEHOLDER) ? user.source() : volume,
+            slotUse.source(),
+            slotUse.source().equals(AnonymousVolumes.PLACEHOLDER) ? slotUse.source() : volume,
             host.id(),
             host.hostname(),
             host.address(),
             index);
     SlotData.Home home =
-        data.homesOf(List.of(user.source())).stream()
+        data.homesOf(List.of(slotUse.source())).stream()
             .findFirst()
             .map(
                 old ->
-                    followsMove ? newHome.succeeding(old).movedFrom(old) : newHome.succeeding(old))
+                    followsMove
+                        ? newHome.inheritFrom(old).movedFrom(old)
+                        : newHome.inheritFrom(old))
             .orElse(newHome);
     List<SlotData.Home> homes =
         Stream.concat(
                 Stream.of(home),
-                data.homes().stream().filter(it -> !it.source().equals(user.source())))
+                data.homes().stream().filter(it -> !it.source().equals(slotUse.source())))
             .toList();
     return with(
-        user.service(),
-        user.slot(),
+        slotUse.service(),
+        slotUse.slot(),
         new SlotData(homes, new SlotData.Move(index, host.id(), List.of()), data.used()));
   }
 

@@ -55,7 +55,7 @@ public record Deployments(
   }
 
   /** Returns the IDs of the matching deployments, newest first. */
-  public List<DeploymentId> newest(Predicate<Deployment> filter) {
+  public List<DeploymentId> newestFirst(Predicate<Deployment> filter) {
     return all.entrySet().stream()
         .filter(each -> filter.test(each.getValue().value()))
         .sorted(Comparator.comparingLong(each -> -each.getValue().index()))
@@ -111,7 +111,7 @@ public record Deployments(
 
   private Deployments trimEnded(int maxCount, Predicate<Deployment> filter) {
     return without(
-        newest(filter.and(each -> each.state().hasEnded())).stream().skip(maxCount).toList());
+        newestFirst(filter.and(each -> each.state().hasEnded())).stream().skip(maxCount).toList());
   }
 
   Deployments without(List<DeploymentId> ids) {
@@ -140,7 +140,7 @@ public record Deployments(
       return logged.recorded().event() instanceof ServiceRolledBack rollback
           ? deployments
               .withRollback(service, String.valueOf(rollback.status().message()))
-              .storeIn(view, logged)
+              .putInView(view, logged)
           : view;
     }
     Applied applied =
@@ -151,7 +151,7 @@ public record Deployments(
     return new Deployments(
             deployments.all,
             deployments.underWay.plus(cause.id(), changes.plus(key(cause, service), applied)))
-        .storeIn(view, logged);
+        .putInView(view, logged);
   }
 
   private Deployments withRollback(ServiceId service, String reason) {
@@ -170,7 +170,7 @@ public record Deployments(
     return new Deployments(all, next);
   }
 
-  SwarmView storeIn(SwarmView view, LoggedEvent logged) {
+  SwarmView putInView(SwarmView view, LoggedEvent logged) {
     return view.withShared(logged.index(), view.shared().withDeployments(this));
   }
 }

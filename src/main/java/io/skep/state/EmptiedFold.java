@@ -92,7 +92,7 @@ final class EmptiedFold {
                   shared.networks().minus(new NetworkId(id)), namesWithout(shared, logged)));
       case VOLUME -> shared.volumes().without(new VolumeId(id)).storeIn(before, logged);
       case DEPLOYMENT ->
-          shared.deployments().without(List.of(new DeploymentId(id))).storeIn(before, logged);
+          shared.deployments().without(List.of(new DeploymentId(id))).putInView(before, logged);
       case SWARM, NODE, SUBSCRIPTION, MOVE, DATA, REQUEST, REFUSAL, ACCESS, EXEC, HISTORY, TERM ->
           view.withIndex(logged.index());
     };

@@ -100,13 +100,13 @@ public final class Endpoints {
     return all;
   }
 
-  public static @Nullable NetworkId findNetworkId(@Nullable String target, SharedObjects shared) {
-    if (target == null || target.isEmpty()) {
+  public static @Nullable NetworkId findNetworkId(@Nullable String idOrName, SharedObjects shared) {
+    if (idOrName == null || idOrName.isEmpty()) {
       return null;
     }
-    NetworkId id = new NetworkId(target);
+    NetworkId id = new NetworkId(idOrName);
     return shared.networks().containsKey(id)
         ? id
-        : shared.named(EntityKind.NETWORK, target).map(NetworkId::new).orElse(null);
+        : shared.named(EntityKind.NETWORK, idOrName).map(NetworkId::new).orElse(null);
   }
 }

@@ -44,12 +44,15 @@ public record ExpectedVolumes(LocalData data) {
             .shared()
             .localVolumes()
             .namesByService()
-            .getOrDefault(OneOffNames.originName(task.serviceName()), HashTreePSet.empty())
+            .getOrDefault(OneOffNames.realServiceName(task.serviceName()), HashTreePSet.empty())
             .stream();
     Map<String, ExpectedVolume> all = new TreeMap<>();
     ExpectedVolume.Sharing sharing =
         sharing(
-            data.service(OneOffNames.originName(task.serviceName())).map(Service::spec).stream()
+            data
+                .service(OneOffNames.realServiceName(task.serviceName()))
+                .map(Service::spec)
+                .stream()
                 .toList());
     data.view().node(node).stream()
         .flatMap(
@@ -76,11 +79,11 @@ public record ExpectedVolumes(LocalData data) {
   private ExpectedVolume protectForRemovedService(ExpectedVolume volume, Task task) {
     ContainerSpec container = task.spec().containerSpec();
     return container == null
-            || data.view().service(OneOffNames.originService(task.serviceId())).isPresent()
+            || data.view().service(OneOffNames.realServiceId(task.serviceId())).isPresent()
         ? volume
         : volume.withOnlyService(
             new ExpectedVolume.Service(
-                OneOffNames.originName(task.serviceName()), Program.of(container)));
+                OneOffNames.realServiceName(task.serviceName()), Program.of(container)));
   }
 
   /** Returns a node's recorded volumes, those that moves claim, and the unrecorded ones. */
@@ -118,7 +121,7 @@ public record ExpectedVolumes(LocalData data) {
   private ExpectedVolume of(VolumeRecord record, NodeId node) {
     List<ServiceSpec> neededBy = specs(data.usersNeedingData(record));
     boolean claimed = isClaimed(node, record.name());
-    boolean neverMoves = // Never: the slot always waits for its node.
+    boolean pinnedToNode = // Never: the slot always waits for its node.
         neededBy.stream()
             .anyMatch(spec -> data.view().dataPolicy(spec) instanceof DataPolicy.Never);
     return new ExpectedVolume(
@@ -129,7 +132,7 @@ public record ExpectedVolumes(LocalData data) {
         claimed || record.users().stream().anyMatch(user -> isSpared(record, user)),
         claimed,
         // Deleting a job's files is no loss: they are often output that is collected between runs.
-        neverMoves && neededBy.stream().noneMatch(ServiceSpec::runsToCompletion),
+        pinnedToNode && neededBy.stream().noneMatch(ServiceSpec::runsToCompletion),
         sharing(specs(data.currentUsers(record))));
   }
 

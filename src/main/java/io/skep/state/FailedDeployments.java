@@ -19,7 +19,7 @@ public final class FailedDeployments {
     Deployments all = view.shared().deployments();
     Set<String> seenStacks = new HashSet<>();
     Map<ServiceId, DeploymentId> failed = new HashMap<>();
-    for (DeploymentId id : all.newest(_ -> true)) {
+    for (DeploymentId id : all.newestFirst(_ -> true)) {
       Deployment deployment = all.get(id).orElseThrow();
       if (seenStacks.add(deployment.spec().stack())) {
         Optional.ofNullable(deployment.failure())

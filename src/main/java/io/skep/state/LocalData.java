@@ -123,7 +123,7 @@ public record LocalData(SwarmView view) {
                                             home ->
                                                 Stream.concat(
                                                         Stream.of(home.volume()),
-                                                        AnonymousVolumes.adopted(
+                                                        AnonymousVolumes.listedInLabel(
                                                                 service.spec().labels())
                                                             .stream()
                                                             .filter(it -> it.slot() == slot)
@@ -178,7 +178,7 @@ public record LocalData(SwarmView view) {
   }
 
   /** Whether only global services have used a volume, on a host that has left the swarm. */
-  public boolean isGlobalOnLeftHost(VolumeRecord record) {
+  public boolean isGlobalOnRemovedNode(VolumeRecord record) {
     return record.users().stream().allMatch(user -> user.slot() == SlotUse.GLOBAL)
         && view.node(currentNode(record.host())).isEmpty();
   }
@@ -219,7 +219,7 @@ public record LocalData(SwarmView view) {
       return false;
     }
     return user.source().equals(AnonymousVolumes.PLACEHOLDER)
-        ? AnonymousVolumes.areKept(spec.labels())
+        ? AnonymousVolumes.areRetained(spec.labels())
         : LocalVolumes.allDataSources(task).contains(user.source());
   }
 

@@ -76,7 +76,7 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
     if (!slots.isEmpty()) {
       records.put(
           old.withHost(to)
-              .with(VolumeRecord.Content.of(old.state()))
+              .with(VolumeRecord.Content.unreported(old.state()))
               .withUsers(slots)
               .withCurrentSince(index));
     }
@@ -87,10 +87,12 @@ record MovedVolumeRecords(VolumeRecordFold records, long index) {
    * An arrived copy replaces a lost one, whose ID it records as outdated. Slots that had left the
    * lost copy count as having started with an empty volume.
    */
-  private void carryOverLoss(VolumeRecord lost, VolumeRecord next) {
-    VolumeRecord.Content after = lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
+  private void carryOverLoss(VolumeRecord lost, VolumeRecord arrived) {
+    VolumeRecord.Content invalidated =
+        lost.content().with("", CopyState.GIVEN_UP, "").invalidated();
     records.put(
-        next.with(after.with("", next.state(), ""))
+        arrived
+            .with(invalidated.with("", arrived.state(), ""))
             .mapUsers(
                 user ->
                     lost.users().stream()

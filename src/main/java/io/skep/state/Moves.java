@@ -47,7 +47,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   /** Returns the move in progress that has yet to change this volume on this node. */
   public Optional<MoveId> pendingMoveOf(NodeId node, String volume) {
     return underWay.entrySet().stream()
-        .filter(each -> each.getValue().value().claims(node, volume))
+        .filter(each -> each.getValue().value().willChange(node, volume))
         .map(Map.Entry::getKey)
         .min(Comparator.naturalOrder());
   }
@@ -57,21 +57,21 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
    * active while its data move, so a request to make it active arrives as an unchanged spec.
    */
   public static Optional<MoveId> cancelledBy(SwarmView view, NodeId node, NodeSpec requestedSpec) {
-    boolean activates =
+    boolean requestsActive =
         view.node(node)
             .map(Versioned::value)
             .filter(it -> it.isActive() && it.spec().equals(requestedSpec))
             .isPresent();
     return view.shared().moves().underWay.entrySet().stream()
         .filter(each -> each.getValue().value().problem().isEmpty()) // Not aborted.
-        .filter(each -> activates && each.getValue().value().spec().drain() != null)
+        .filter(each -> requestsActive && each.getValue().value().spec().drain() != null)
         .filter(each -> each.getValue().value().spec().from().id().equals(node))
         .map(Map.Entry::getKey)
         .min(Comparator.naturalOrder());
   }
 
   /** Returns the move that currently requires the task's slot to be stopped. */
-  public static Optional<Versioned<Move>> moveStopping(SwarmView view, Task task) {
+  public static Optional<Versioned<Move>> moveRequiringStop(SwarmView view, Task task) {
     return view.shared().moves().underWay.values().stream()
         .filter(entry -> entry.value().phase().stopsTasks())
         .filter(entry -> movesWithPart(view, entry.value(), entry.value().currentPart(), task))
@@ -97,12 +97,12 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
         .map(Versioned::value)
         .flatMap(
             move ->
-                move.blockedCopies().stream()
+                move.staleCopies().stream()
                     .filter(
                         each ->
                             movesWithPart(view, move, each.part(), task)
                                 || mountsVolumeOf(task, each.part())))
-        .flatMap(each -> node(view, each.host()).stream())
+        .flatMap(each -> currentNode(view, each.host()).stream())
         .sorted()
         .toList();
   }
@@ -124,7 +124,7 @@ public record Moves(PMap<MoveId, Versioned<Move>> underWay, PMap<MoveId, Version
   }
 
   /** Returns the current node ID of a host, which changes if the host rejoins. */
-  public static Optional<NodeId> node(SwarmView view, Host host) {
+  public static Optional<NodeId> currentNode(SwarmView view, Host host) {
     Optional<Node> recordedNode = view.node(host.id()).map(Versioned::value);
     return recordedNode.filter(node -> !node.isDown()).isPresent()
         ? Optional.of(host.id())

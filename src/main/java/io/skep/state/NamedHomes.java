@@ -42,7 +42,7 @@ public final class NamedHomes {
                 data.homes().stream().filter(home -> !home.isNamed()).toList(),
                 data.move(),
                 data.used()));
-    boolean adoptsVolumes = !AnonymousVolumes.adopted(spec.labels()).isEmpty();
+    boolean adoptsVolumes = !AnonymousVolumes.listedInLabel(spec.labels()).isEmpty();
     List<String> sources =
         LocalVolumes.allDataSources(task).stream()
             .filter(source -> adoptsVolumes || !source.equals(AnonymousVolumes.PLACEHOLDER))
@@ -71,7 +71,7 @@ public final class NamedHomes {
    * Returns the named host for an unassigned task that mounts no local volume or host path. No home
    * is stored for such a task, so the host applies only while the service has the label.
    */
-  public static Optional<SlotData.Home> homeWithoutMounts(SwarmView view, Task task) {
+  public static Optional<SlotData.Home> homeOfVolumelessTask(SwarmView view, Task task) {
     return view.service(task.serviceId())
         .map(service -> service.value().spec())
         .filter(spec -> spec.label(DataHosts.LABEL).isPresent())

@@ -43,7 +43,7 @@ public record NetworkAddresses(
     for (int i = 0; i < subnets.size(); i++) {
       Subnet next = subnets.get(i).allocateLegacy();
       if (next != null) {
-        return Optional.of(new Allocation(next.lastAllocated(), withSubnet(i, next)));
+        return Optional.of(new Allocation(next.lastAllocatedCidr(), withSubnet(i, next)));
       }
     }
     return Optional.empty();

@@ -33,7 +33,7 @@ public final class ReadableViews {
         filter(
             all.tasks(),
             (id, each) -> access.canSeeObject(Kind.SERVICE, serviceLabels(all, each.value())));
-    Set<ServiceId> withTasks =
+    Set<ServiceId> servicesWithTasks =
         tasks.values().stream().map(each -> each.value().serviceId()).collect(Collectors.toSet());
     var byNode = new HashMap<>(all.tasksByNode());
     byNode.replaceAll(
@@ -49,7 +49,7 @@ public final class ReadableViews {
         .withTasks(
             index,
             tasks,
-            filter(all.tasksByService(), (id, each) -> withTasks.contains(id)),
+            filter(all.tasksByService(), (id, each) -> servicesWithTasks.contains(id)),
             HashTreePMap.from(byNode),
             restarts,
             all.removals())
@@ -66,7 +66,7 @@ public final class ReadableViews {
   /** Returns the labels that decide access to a task: the current labels of its service. */
   public static Map<String, String> serviceLabels(SwarmView view, Task task) {
     return view.service(
-            OneOffNames.originService(task.serviceId())) // also for a task of "skep run"
+            OneOffNames.realServiceId(task.serviceId())) // also for a task of "skep run"
         .map(each -> each.value().spec().labels())
         .orElse(task.serviceLabels());
   }
@@ -91,18 +91,19 @@ public final class ReadableViews {
                 all.names());
     Deployments deployments = all.deployments();
     Volumes volumes = all.volumes();
-    var readable =
+    var readableVolumes =
         filter(
             volumes.all(),
             (id, it) -> access.canSeeObject(Kind.CLUSTER_VOLUME, it.value().spec().labels()));
     return filtered
         .withVolumes(
             new Volumes(
-                readable,
-                filter(volumes.names(), (name, id) -> readable.containsKey(id)),
-                filter(volumes.users(), (id, tasks) -> readable.containsKey(id))))
+                readableVolumes,
+                filter(volumes.names(), (name, id) -> readableVolumes.containsKey(id)),
+                filter(volumes.users(), (id, tasks) -> readableVolumes.containsKey(id))))
         .withDeployments(
-            deployments.without(deployments.newest(each -> !access.canSee(each.accessScope()))))
+            deployments.without(
+                deployments.newestFirst(each -> !access.canSee(each.accessScope()))))
         .withSubscriptions(
             HashTreePMap.empty(),
             filter(

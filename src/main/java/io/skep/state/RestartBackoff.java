@@ -62,12 +62,12 @@ public final class RestartBackoff {
 
   /** Returns a waiting task's start time; null if immediate. A service update ends the backoff. */
   public static @Nullable Instant earliestStart(SwarmView view, Versioned<Task> waiting) {
-    return start(waiting.value(), isServiceUpdatedSince(view, waiting));
+    return startTime(waiting.value(), isServiceUpdatedSince(view, waiting));
   }
 
   /** Like {@link #earliestStart}, but estimated without the task's log index; for messages. */
   static @Nullable Instant expectedStart(SwarmView view, Task task) {
-    return start(
+    return startTime(
         task,
         view.service(task.serviceId())
             .map(Versioned::value)
@@ -76,7 +76,7 @@ public final class RestartBackoff {
             .isPresent());
   }
 
-  private static @Nullable Instant start(Task task, boolean isUpdated) {
+  private static @Nullable Instant startTime(Task task, boolean isUpdated) {
     return backoffOf(task).isPresent() && isUpdated
         ? task.createdAt().plus(RestartPolicy.DEFAULT_DELAY)
         : task.notBefore();

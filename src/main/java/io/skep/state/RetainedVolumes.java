@@ -56,7 +56,7 @@ public record RetainedVolumes(LocalData data) {
                             labels.get(StackSpec.NAMESPACE)))
                 .flatMap(
                     record ->
-                        AnonymousVolumes.adopted(record.owner()).stream()
+                        AnonymousVolumes.listedInLabel(record.owner()).stream()
                             .filter(it -> it.volume().equals(record.name())))
                 .toList();
     if (adopted.isEmpty()) {

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class RollbackCredentials {
   private RollbackCredentials() {}
 
-  public static boolean keepsCurrent(SwarmView view, ServiceId id) {
+  public static boolean keepsRegistryAuth(SwarmView view, ServiceId id) {
     return view.service(id)
         .map(entry -> entry.value().previousSpec())
-        .filter(previous -> keepsCurrent(view, id, previous))
+        .filter(previous -> keepsRegistryAuth(view, id, previous))
         .isPresent();
   }
 
   /** Whether the current credentials stay in a rollback to the target spec. */
-  public static boolean keepsCurrent(SwarmView view, ServiceId id, ServiceSpec target) {
+  public static boolean keepsRegistryAuth(SwarmView view, ServiceId id, ServiceSpec target) {
     Service service = view.service(id).orElseThrow().value();
     String image = service.spec().image();
     // If the specs are equal, the rollback is meant to restore the earlier credentials.

@@ -137,21 +137,23 @@ final class SharedFold {
 
   /** Releases the network addresses of a removed node's standalone (non-task) containers. */
   static SharedObjects withoutNode(SharedObjects shared, NodeId node, long index, Instant now) {
-    SharedObjects all = shared;
+    SharedObjects result = shared;
     for (Map.Entry<NetworkId, Versioned<Network>> each : shared.networks().entrySet()) {
       Network before = each.getValue().value();
       Network after = before.withoutContainersOn(node);
       if (!after.equals(before)) {
         NetworkId id = each.getKey();
         Versioned<Network> entry = each.getValue().with(after, index, true); // true: desired state
-        all =
-            all.withNetworks(all.networks().plus(id, entry), all.names())
+        result =
+            result
+                .withNetworks(result.networks().plus(id, entry), result.names())
                 .withAddresses(
-                    all.addresses()
+                    result
+                        .addresses()
                         .with(containerAddresses(id, before), containerAddresses(id, after), now));
       }
     }
-    return all;
+    return result;
   }
 
   private static List<AllocatedAddress> containerAddresses(NetworkId id, Network network) {

@@ -27,13 +27,14 @@ import java.util.stream.Stream;
 public record SlotAddresses(SwarmView view) {
   /** Whether DNS names resolve to this task's own address. */
   public boolean resolvesToTask(Task task) {
-    return view.hasAdopted(Default.COMPOSE_CONTAINERS) && new SlotContainers(view).appliesTo(task);
+    return view.hasAdopted(Default.COMPOSE_CONTAINERS)
+        && new SlotContainers(view).allowsReuse(task);
   }
 
   /** Returns the address that an unassigned task inherits; empty if it needs a new one. */
   public Optional<AllocatedAddress> inherited(Task task, NetworkId network) {
     SlotContainers containers = new SlotContainers(view); // finds reusable containers
-    if (!containers.appliesTo(task) || view.shared().ingress().equals(Optional.of(network))) {
+    if (!containers.allowsReuse(task) || view.shared().ingress().equals(Optional.of(network))) {
       return Optional.empty();
     }
     List<Entry> slotTasks = containers.tasksInSlot(task);
@@ -50,7 +51,7 @@ public record SlotAddresses(SwarmView view) {
             previousAddress.filter(_ -> !virtualIp.equals(previousAddress)));
     // A task that reuses an earlier task's container prefers the previous address, which may be in
     // /etc/hosts. A candidate must be free, or held only by tasks that stop before this one starts.
-    return (containers.containerDonor(task).isPresent() ? candidates.reversed() : candidates)
+    return (containers.taskToReuse(task).isPresent() ? candidates.reversed() : candidates)
         .stream()
             .flatMap(Optional::stream)
             .filter(

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record SlotContainers(SwarmView view) {
   /** Whether the task may reuse a container, and pass its own on. */
-  public boolean appliesTo(Task task) {
+  public boolean allowsReuse(Task task) {
     // Excludes tasks with cluster volumes, whose paths differ from task to task.
     return ComposeService.hasComposeBehaviour(task.spec())
         && view.supports(Feature.CONTAINER_REUSE)
@@ -29,8 +29,8 @@ public record SlotContainers(SwarmView view) {
   }
 
   /** Returns the task whose container this task would reuse, provided they get the same node. */
-  public Optional<Entry> containerDonor(Task task) {
-    if (!appliesTo(task)) {
+  public Optional<Entry> taskToReuse(Task task) {
+    if (!allowsReuse(task)) {
       return Optional.empty();
     }
     List<Entry> slotTasks = tasksInSlot(task);
@@ -44,7 +44,7 @@ public record SlotContainers(SwarmView view) {
   /** Whether the task has the container that a later task of its slot would reuse. */
   public boolean hasReusableContainer(TaskId id) {
     Task task = view.task(id).orElseThrow().value();
-    return appliesTo(task)
+    return allowsReuse(task)
         && lastContainerUser(tasksInSlot(task)).filter(it -> it.id().equals(id)).isPresent();
   }
 
@@ -52,7 +52,7 @@ public record SlotContainers(SwarmView view) {
   public TaskId containerOwner(TaskId id) {
     return view.task(id)
         .map(Versioned::value)
-        .filter(this::appliesTo)
+        .filter(this::allowsReuse)
         .flatMap(task -> lastWithContainerOf(task, tasksInSlot(task)))
         .map(Entry::id)
         .orElse(id);

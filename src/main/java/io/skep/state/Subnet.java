@@ -151,7 +151,7 @@ public record Subnet(
     return range.size() - networkAndBroadcast - allocated;
   }
 
-  String lastAllocated() {
+  String lastAllocatedCidr() {
     return toCidr(cursor);
   }
 

@@ -407,7 +407,7 @@ public record SwarmView(
 
   /** Whether the swarm has adopted a default behavior that a release changed. */
   public boolean hasAdopted(Default changedDefault) {
-    return changedDefault.isIn(defaultsVersion());
+    return changedDefault.isNewIn(defaultsVersion());
   }
 
   /** Whether new tasks start first. ONE_WRITER prevents it for volumes that must not be shared. */

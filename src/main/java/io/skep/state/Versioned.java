@@ -38,7 +38,7 @@ public record Versioned<T>(
         0);
   }
 
-  Versioned<T> shifted(T shiftedValue, long millis) {
+  Versioned<T> withClockShift(T shiftedValue, long millis) {
     return new Versioned<>(
         shiftedValue,
         createdIndex,

@@ -108,7 +108,7 @@ final class ViewFold {
           SharedFold.applySubscription(view, logged, (SubscriptionEvent) event, meta);
       case VOLUME -> Volumes.apply(view, logged, (VolumeEvent) event);
       case DEPLOYMENT ->
-          view.shared().deployments().with(logged, (DeploymentEvent) event).storeIn(view, logged);
+          view.shared().deployments().with(logged, (DeploymentEvent) event).putInView(view, logged);
       case MOVE -> Moves.apply(view, logged, (MoveEvent) event);
       case HISTORY -> applyHistory(view, logged, (HistoryEvent) event);
       case ACCESS ->
@@ -125,7 +125,7 @@ final class ViewFold {
         : view.shared()
             .deployments()
             .withoutEndedUpTo(event.index())
-            .storeIn(view, logged)
+            .putInView(view, logged)
             .withHorizon(logged.index(), view.horizon().after(event));
   }
 
@@ -188,7 +188,7 @@ final class ViewFold {
         cluster.value().withDefaults(Math.max(view.storageFormat(), node.release().format()));
     return next.defaults() == cluster.value().defaults()
         ? view
-        : view.withCluster(cluster.shifted(next, 0)).withIndex(logged.index());
+        : view.withCluster(cluster.withClockShift(next, 0)).withIndex(logged.index());
   }
 
   /** Gives a new node its routing mesh number; releases a removed node's number and addresses. */
@@ -212,10 +212,10 @@ final class ViewFold {
       SwarmView view, LoggedEvent logged, ServiceEvent event, Meta meta) {
     ServiceId id = new ServiceId(logged.id());
     Versioned<Service> before = view.services().get(id);
-    Service old = valueOf(before);
+    Service oldService = valueOf(before);
     Service after =
         OlderSchedules.markIfAmbiguous( // marks cron schedules of old leaders
-            view, old, new ServiceDecider(id.value()).apply(old, event, meta));
+            view, oldService, new ServiceDecider(id.value()).apply(oldService, event, meta));
     if (after.removed()) {
       return view.withServices(
           logged.index(),
@@ -266,23 +266,23 @@ final class ViewFold {
   private static SwarmView updateTaskAddresses(
       SwarmView before, SwarmView after, LoggedEvent logged) {
     TaskId id = new TaskId(logged.id());
-    Task old = valueOf(before.tasks().get(id));
-    Task now = valueOf(after.tasks().get(id));
-    if (heldAddresses(old).equals(heldAddresses(now))) {
+    Task taskBefore = valueOf(before.tasks().get(id));
+    Task taskAfter = valueOf(after.tasks().get(id));
+    if (heldAddresses(taskBefore).equals(heldAddresses(taskAfter))) {
       return after;
     }
     // Under Compose semantics, the next task of the slot (replica) may still hold the address.
     List<AllocatedAddress> released =
-        old == null || !ComposeService.hasComposeBehaviour(old.spec())
-            ? heldAddresses(old)
-            : heldAddresses(old).stream()
-                .filter(it -> !new SlotAddresses(after).isHeld(old.serviceId(), it))
+        taskBefore == null || !ComposeService.hasComposeBehaviour(taskBefore.spec())
+            ? heldAddresses(taskBefore)
+            : heldAddresses(taskBefore).stream()
+                .filter(it -> !new SlotAddresses(after).isHeld(taskBefore.serviceId(), it))
                 .toList();
     AddressAllocations next =
         after
             .shared()
             .addresses()
-            .with(released, heldAddresses(now), logged.recorded().meta().time());
+            .with(released, heldAddresses(taskAfter), logged.recorded().meta().time());
     return after.withShared(logged.index(), after.shared().withAddresses(next));
   }
 
@@ -294,19 +294,19 @@ final class ViewFold {
       SwarmView view, LoggedEvent logged, TaskEvent event, Meta meta) {
     TaskId id = new TaskId(logged.id());
     Versioned<Task> before = view.tasks().get(id);
-    Task old = valueOf(before);
+    Task oldTask = valueOf(before);
     Task after =
         new TaskDecider(id.value())
             .apply(
-                old,
+                oldTask,
                 event instanceof TaskEvent.TaskCreated creation
                     ? deduplicate(view, creation)
                     : event,
                 meta);
     boolean gone = after.removed();
     boolean changesDesired = !(event instanceof TaskEvent.TaskStatusChanged);
-    ServiceId oldService = old == null ? null : old.serviceId();
-    NodeId oldNode = old == null ? null : old.nodeId();
+    ServiceId oldService = oldTask == null ? null : oldTask.serviceId();
+    NodeId oldNode = oldTask == null ? null : oldTask.nodeId();
     PMap<ServiceId, PSet<TaskId>> byService =
         MemberIndex.move(view.tasksByService(), id, oldService, gone ? null : after.serviceId());
     PMap<NodeId, PSet<TaskId>> byNode =

@@ -139,7 +139,7 @@ final class VolumeRecordFold {
 
   private void onTaskStarted(SwarmView before, Task task, TaskStatus status) {
     NodeId node = task.nodeId();
-    ServiceId id = OneOffNames.originService(task.serviceId()); // differs for a one-off task
+    ServiceId id = OneOffNames.realServiceId(task.serviceId()); // differs for a one-off task
     Service service = view.service(id).map(Versioned::value).orElse(null);
     if (node == null || service == null || view.node(node).isEmpty()) {
       return;
@@ -232,11 +232,11 @@ final class VolumeRecordFold {
             .home(user)
             .map(SlotData.Home::node)
             .equals(data().home(user).map(SlotData.Home::node))) {
-      for (VolumeRecord old : data().recordsOf(user.service())) {
-        if (dataBefore.isCurrentCopy(old, user) && !data().isCurrentCopy(old, user)) {
-          boolean isIntended = isRepair || data().users().isGuestJob(old, user);
+      for (VolumeRecord oldCopy : data().recordsOf(user.service())) {
+        if (dataBefore.isCurrentCopy(oldCopy, user) && !data().isCurrentCopy(oldCopy, user)) {
+          boolean isIntended = isRepair || data().users().isGuestJob(oldCopy, user);
           put(
-              old.mapUsers(
+              oldCopy.mapUsers(
                   each ->
                       each.isSameMount(user)
                           ? each.withLoss(isIntended ? Loss.ACCEPTED : each.loss().afterLeaving())
@@ -384,7 +384,7 @@ final class VolumeRecordFold {
       put(
           record
               .withDataHistory(source.dataSince(), source.lastBackup())
-              .with(VolumeRecord.Content.of(CopyState.FILLED))
+              .with(VolumeRecord.Content.unreported(CopyState.FILLED))
               .with(user)
               .withCurrentSince(index)
               .withOwner(source.owner()));
@@ -437,7 +437,7 @@ final class VolumeRecordFold {
       data().all().stream()
           .filter(
               record ->
-                  data().isGlobalOnLeftHost(record)
+                  data().isGlobalOnRemovedNode(record)
                       || record.services().stream()
                           .allMatch(name -> view.serviceNamed(name).isEmpty()))
           .sorted(Comparator.comparingLong(VolumeRecord::version).reversed())

@@ -32,7 +32,7 @@ public record VolumeUserQueries(LocalData data) {
   }
 
   /** Returns the users that started elsewhere without this volume, unless that was accepted. */
-  public Stream<SlotUse> usersThatLeft(VolumeRecord record) {
+  public Stream<SlotUse> usersThatMovedAway(VolumeRecord record) {
     return record.users().stream()
         .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasUnresolvedLoss(record, user));
   }
@@ -45,7 +45,7 @@ public record VolumeUserQueries(LocalData data) {
   }
 
   /** Whether the volume is empty, and only jobs use it as their current copy. */
-  public boolean isLeftoverOfJobs(VolumeRecord record) {
+  public boolean isEmptyJobVolume(VolumeRecord record) {
     return record.state() == CopyState.EMPTY
         && data.currentUsers(record).stream().allMatch(this::isJob);
   }

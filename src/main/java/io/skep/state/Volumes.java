@@ -65,7 +65,7 @@ public record Volumes(
   public List<VolumeId> forceRemoved() {
     return all.size() == names.size()
         ? List.of()
-        : all.keySet().stream().filter(id -> !get(id).orElseThrow().holdsItsName()).toList();
+        : all.keySet().stream().filter(id -> !get(id).orElseThrow().occupiesName()).toList();
   }
 
   /** Returns the earlier, force-removed volumes that refer to the same data as this one. */
@@ -178,15 +178,15 @@ public record Volumes(
     if (after.stage() == Volume.Stage.REMOVED) {
       return others.storeIn(view, logged);
     }
-    boolean changesDesired =
+    boolean changesDesiredState =
         event instanceof VolumeEvent.VolumeUpdated || event instanceof VolumeEvent.VolumeDeleting;
     Versioned<Volume> entry =
         before == null
             ? Versioned.created(after, logged.index())
-            : before.with(after, logged.index(), changesDesired);
+            : before.with(after, logged.index(), changesDesiredState);
     return new Volumes(
             others.all.plus(id, entry),
-            after.holdsItsName() ? others.names.plus(after.name(), id) : others.names,
+            after.occupiesName() ? others.names.plus(after.name(), id) : others.names,
             volumes.users)
         .storeIn(view, logged);
   }

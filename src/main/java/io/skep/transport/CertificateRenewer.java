@@ -48,7 +48,7 @@ public final class CertificateRenewer extends AbstractBehavior<CertificateRenewe
   private boolean renewing;
   private boolean renewAgain;
   private int failures;
-  private final PolicyRequests pollSchedule = new PolicyRequests();
+  private final PolicyPollSchedule pollSchedule = new PolicyPollSchedule();
 
   /** True in large swarms: wait for the next poll after an announcement, to spread the load. */
   private boolean staggersPolls;

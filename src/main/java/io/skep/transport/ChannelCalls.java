@@ -107,14 +107,14 @@ final class ChannelCalls {
                 e.getCause() instanceof CertificateException
                     || String.valueOf(e.getMessage()).contains("certificate");
             opened.completeExceptionally(
-                isCertificateError ? e : new IOException(ManagerCalls.HUNG_UP, e));
+                isCertificateError ? e : new IOException(ManagerCalls.NO_ANSWER_MESSAGE, e));
           }
         });
     return opened;
   }
 
   /** Sends a GET on a new channel; returns the raw socket and a key exported from TLS. Blocks. */
-  KeyedSocket takeOver(InetSocketAddress to, String path) throws IOException {
+  KeyedSocket openRawSocket(InetSocketAddress to, String path) throws IOException {
     ControlSocket socket = channels.open(to, settings.requestTimeout());
     try {
       sendGet(socket, path);

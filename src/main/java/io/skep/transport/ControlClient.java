@@ -96,7 +96,7 @@ public final class ControlClient {
   }
 
   /** Creates a client for a machine without a certificate. Connections are not pooled. */
-  public static ControlClient joining(
+  public static ControlClient forJoining(
       ClassicActorSystemProvider system, SSLContext tls, ControlSettings settings) {
     ChannelCalls channels =
         new ChannelCalls(
@@ -206,7 +206,7 @@ public final class ControlClient {
     if (channels == null) {
       throw new Channels.Unsupported();
     }
-    return channels.takeOver(to, path);
+    return channels.openRawSocket(to, path);
   }
 
   private <T> CompletionStage<T> viaChannelOrHttp(

@@ -70,7 +70,7 @@ public final class ControlRequest {
     return peer.orElseThrow(() -> new ControlException(Denial.NO_CERTIFICATE));
   }
 
-  public String parameter(String name) {
+  public String pathParameter(String name) {
     String value = parameters.get(name);
     if (value == null) {
       throw new IllegalArgumentException("no parameter {" + name + "} in this route");

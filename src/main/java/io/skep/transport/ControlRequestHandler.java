@@ -41,7 +41,7 @@ final class ControlRequestHandler {
   /** Handles a request. The stage never fails: failures become error responses. */
   CompletionStage<HttpResponse> handle(HttpRequest http, PeerConnection connection) {
     try {
-      Optional<Identity> certified = peer(connection);
+      Optional<Identity> certified = certifiedIdentity(connection);
       certified.ifPresent(identity -> connection.register(identity.node()));
       Optional<Identity> peer = certified.flatMap(this::withCurrentRole);
       ControlRoutes.Match route =
@@ -87,7 +87,7 @@ final class ControlRequestHandler {
   }
 
   /** Reads the TLS identity; fails if its certificate has expired since the handshake. */
-  private static Optional<Identity> peer(PeerConnection connection) {
+  private static Optional<Identity> certifiedIdentity(PeerConnection connection) {
     try {
       return connection.socket().peer();
     } catch (CertificateException e) {

@@ -192,7 +192,7 @@ public final class JoinClient {
             applicant.address(),
             applicant.control(),
             applicant.description());
-    return client(JoinTrust.managersOf(root))
+    return client(JoinTrust.managersSignedBy(root))
         .post(manager, JoinRoutes.JOIN_PATH, body, NodeJoinResponse.class)
         .thenApply(response -> toJoinedNode(response, request, root));
   }
@@ -202,7 +202,7 @@ public final class JoinClient {
     CertificateRequest next = CertificateRequest.create(random);
     RejoinRequest body =
         new RejoinRequest(token.text(), next.request(), IdentityProof.of(current, next.request()));
-    return client(JoinTrust.managersOf(root))
+    return client(JoinTrust.managersSignedBy(root))
         .post(manager, JoinRoutes.REJOIN_PATH, body, RenewalResponse.class)
         .thenApply(
             response -> {
@@ -221,7 +221,7 @@ public final class JoinClient {
   }
 
   private ControlClient client(SSLContext tls) {
-    return ControlClient.joining(system, tls, settings);
+    return ControlClient.forJoining(system, tls, settings);
   }
 
   /** The message that the API returns with status 503 when a join takes too long. */

@@ -67,7 +67,7 @@ public final class Relay {
             request ->
                 CompletableFuture.completedFuture(
                     request.switchToRawSocket(
-                        connection -> serve(request.parameter("id"), connection.socket()))));
+                        connection -> serve(request.pathParameter("id"), connection.socket()))));
   }
 
   /**

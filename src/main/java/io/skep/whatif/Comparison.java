@@ -30,7 +30,7 @@ import java.util.Set;
  * in the report) and an alternative ({@code would}). A slot is one replica of a service.
  */
 final class Comparison {
-  private static final Duration MIN_DIFFERENCE = Duration.ofSeconds(1);
+  private static final Duration MIN_REPORTED_DIFFERENCE = Duration.ofSeconds(1);
 
   private final RunStatistics baseline;
   private final RunStatistics alternative;
@@ -213,7 +213,7 @@ final class Comparison {
   }
 
   private static boolean isSignificant(Duration difference) {
-    return difference.abs().compareTo(MIN_DIFFERENCE) >= 0;
+    return difference.abs().compareTo(MIN_REPORTED_DIFFERENCE) >= 0;
   }
 
   private static double seconds(Duration duration) {

@@ -62,29 +62,30 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
   }
 
   private TaskLifecycle lifecycle(TaskId id) {
-    return lifecycles.computeIfAbsent(id, first -> new TaskLifecycle());
+    return lifecycles.computeIfAbsent(id, key -> new TaskLifecycle());
   }
 
   @Override
-  public void onEvent(SwarmView viewBefore, SwarmView after, LoggedEvent next) {
-    currentEvent = next;
-    if (next.recorded().event() instanceof TaskCreated task) {
-      TaskId id = new TaskId(next.id());
+  public void onEvent(SwarmView viewBefore, SwarmView after, LoggedEvent event) {
+    currentEvent = event;
+    if (event.recorded().event() instanceof TaskCreated task) {
+      TaskId id = new TaskId(event.id());
       Slot slot = Slot.of(task);
       services.put(id, task.serviceId());
-      createdBySlot.computeIfAbsent(slot, first -> new ArrayList<>()).add(lifecycle(id));
+      createdBySlot.computeIfAbsent(slot, key -> new ArrayList<>()).add(lifecycle(id));
       TaskLifecycle before = lastBySlot.put(slot, lifecycle(id));
       if (before != null) {
         predecessors.put(id, before);
       }
     }
-    if (next.recorded().event() instanceof TaskEvent decision) {
+    if (event.recorded().event() instanceof TaskEvent decision) {
       SchedulingRound round = decision instanceof TaskEvent.TaskAssigned to ? to.round() : null;
-      lifecycle(new TaskId(next.id()))
+      lifecycle(new TaskId(event.id()))
           .recordDecision(
-              decision, round == null ? next.recorded().meta().time() : times.placementTime(round));
+              decision,
+              round == null ? event.recorded().meta().time() : times.placementTime(round));
     }
-    phases.onEvent(after, next);
+    phases.onEvent(after, event);
   }
 
   private void onPhaseChange(
@@ -111,11 +112,11 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
       ServiceId service = services.get(id);
       if (service != null) {
         durationsByService
-            .computeIfAbsent(service, first -> new EnumMap<>(Phase.class))
-            .computeIfAbsent(previous.phase(), first -> new ArrayList<>())
+            .computeIfAbsent(service, key -> new EnumMap<>(Phase.class))
+            .computeIfAbsent(previous.phase(), key -> new ArrayList<>())
             .add(span.length());
       }
-      allDurations.computeIfAbsent(previous.phase(), first -> new ArrayList<>()).add(span.length());
+      allDurations.computeIfAbsent(previous.phase(), key -> new ArrayList<>()).add(span.length());
     }
   }
 
@@ -156,7 +157,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
         (id, lifecycle) -> {
           ServiceId service = services.get(id);
           if (service != null) {
-            byService.computeIfAbsent(service, first -> new ArrayList<>()).add(lifecycle);
+            byService.computeIfAbsent(service, key -> new ArrayList<>()).add(lifecycle);
           }
         });
     byService.forEach((service, all) -> medianByService.put(service, median(all)));
@@ -174,7 +175,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
         .get(lifecycles.size() / 2);
   }
 
-  TaskLifecycle of(TaskId id) {
+  TaskLifecycle ofInitialTask(TaskId id) {
     return lifecycles.getOrDefault(id, new TaskLifecycle());
   }
 
@@ -185,7 +186,7 @@ final class RecordedLifecycles implements DryRunSwarm.Listener {
   }
 
   /** For a task that was not recorded: the slot's last lifecycle, or the service's median. */
-  TaskLifecycle expected(Slot slot) {
+  TaskLifecycle forUnrecordedTask(Slot slot) {
     TaskLifecycle before = lastBySlot.get(slot);
     return before == null
         ? medianByService.getOrDefault(slot.service(), new TaskLifecycle())

@@ -37,8 +37,8 @@ final class Replay {
   private final DryRunSwarm swarm;
   private final ReplayedAgents agents;
   private final Scheduler scheduler;
-  private final ReplayedPlanner<ServiceId> services;
-  private final ReplayedPlanner<ServiceId> images; // ends each update's wait for its image
+  private final ReplayedPlanner<ServiceId> servicePlanner;
+  private final ReplayedPlanner<ServiceId> imagePlanner; // ends each update's wait for its image
   private final ReplayedPlanner<ServiceId> reaper;
   private final ReplayedPlanner<NodeId> nodes; // enforces placement constraints
   private final ReplayedPlanner<ServiceId> schedules; // for cron jobs whose spec was changed
@@ -70,8 +70,8 @@ final class Replay {
     this.volumes = new ReplayedVolumes(swarm);
     this.scheduler = Scheduler.of(view);
     ServicePlanner planner = new ServicePlanner(() -> new TaskId(ids.next()), progress.limits());
-    this.services = new ReplayedPlanner<>(planner, swarm, timeline, agents, this::planSoon);
-    this.images =
+    this.servicePlanner = new ReplayedPlanner<>(planner, swarm, timeline, agents, this::planSoon);
+    this.imagePlanner =
         new ReplayedPlanner<>(new InstantImageTransfers(), swarm, timeline, agents, this::planSoon);
     this.reaper =
         new ReplayedPlanner<>(
@@ -141,8 +141,8 @@ final class Replay {
     progress.countEvent(timeline.instant());
     statistics.onEvent(before, after, event);
     agents.onEvent(after, event);
-    services.onEvent(before, after, event);
-    images.onEvent(before, after, event);
+    servicePlanner.onEvent(before, after, event);
+    imagePlanner.onEvent(before, after, event);
     reaper.onEvent(before, after, event);
     nodes.onEvent(before, after, event);
     schedules.onEvent(before, after, event);
@@ -175,8 +175,8 @@ final class Replay {
   private void plan() {
     isPlanningQueued = false;
     nodes.run();
-    services.run();
-    images.run();
+    servicePlanner.run();
+    imagePlanner.run();
     reaper.run();
     schedules.run();
     automation.startLateRuns(); // cron runs that had to wait for the previous run

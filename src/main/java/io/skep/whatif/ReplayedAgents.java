@@ -87,7 +87,7 @@ final class ReplayedAgents {
           case TaskCommand.CreateTask create ->
               recordedTimeOrNow(lifecycleFor(create.task()).createdAt());
           case TaskCommand.SetDesiredState desire ->
-              recordedTimeOrNow(lifecycle(to.id()).desiredAt(desire.desired()));
+              recordedTimeOrNow(lifecycle(to.id()).becameDesiredAt(desire.desired()));
           default -> timeline.instant();
         }
         : timeline.instant();
@@ -109,7 +109,7 @@ final class ReplayedAgents {
     Slot slot = Slot.of(task);
     return lifecycles
         .nthCreated(slot, recordedPosition(task))
-        .orElseGet(() -> lifecycles.expected(slot));
+        .orElseGet(() -> lifecycles.forUnrecordedTask(slot));
   }
 
   /**
@@ -136,11 +136,13 @@ final class ReplayedAgents {
   }
 
   private TaskLifecycle lifecycle(TaskId id) {
-    return tasks.computeIfAbsent(id, first -> new ReplayedTask(lifecycles.of(id))).lifecycle;
+    return tasks.computeIfAbsent(id, key -> new ReplayedTask(lifecycles.ofInitialTask(id)))
+        .lifecycle;
   }
 
   private void onPhaseChange(TaskId id, @Nullable PhaseEntry left, @Nullable PhaseEntry entered) {
-    ReplayedTask task = tasks.computeIfAbsent(id, first -> new ReplayedTask(lifecycles.of(id)));
+    ReplayedTask task =
+        tasks.computeIfAbsent(id, key -> new ReplayedTask(lifecycles.ofInitialTask(id)));
     task.currentPhase = entered;
     if (entered == null) {
       return;
@@ -149,7 +151,7 @@ final class ReplayedAgents {
     // the recorded task's stay in this phase
     Span recorded = task.lifecycle.span(entered.phase(), occurrence).orElse(null);
     Span span = entered.phase() == Phase.RUNNING ? ensureJobEnds(id, entered, recorded) : recorded;
-    TaskStatus end = span == null ? null : span.end();
+    TaskStatus end = span == null ? null : span.endStatus();
     phaseEnd(id, entered, span)
         .ifPresent(
             at ->
@@ -185,12 +187,14 @@ final class ReplayedAgents {
                     .isPresent())
         .flatMap(lifecycles::typicalEnd)
         .map(
-            end ->
+            typical ->
                 new Span(
                     entered.enteredAt(),
-                    entered.enteredAt().plus(Collections.max(List.of(minDuration, end.length()))),
+                    entered
+                        .enteredAt()
+                        .plus(Collections.max(List.of(minDuration, typical.length()))),
                     true,
-                    end.end()))
+                    typical.endStatus()))
         .orElse(recorded);
   }
 

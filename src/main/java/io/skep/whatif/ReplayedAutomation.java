@@ -55,7 +55,7 @@ final class ReplayedAutomation {
     if (service == null) {
       return;
     }
-    if (kind == Automatic.Kind.RUN && isRunning(id)) {
+    if (kind == Automatic.Kind.RUN && isJobRunning(id)) {
       lateRuns.put(id, new LateRun(event, service.revision()));
       return;
     }
@@ -70,7 +70,7 @@ final class ReplayedAutomation {
   /** Starts the late runs that can start. Drops one if a new revision has already rerun the job. */
   void startLateRuns() {
     for (ServiceId id : List.copyOf(lateRuns.keySet())) {
-      LateRun run = isRunning(id) ? null : lateRuns.remove(id);
+      LateRun run = isJobRunning(id) ? null : lateRuns.remove(id);
       if (run != null
           && swarm
               .view()
@@ -82,7 +82,7 @@ final class ReplayedAutomation {
     }
   }
 
-  private boolean isRunning(ServiceId id) {
+  private boolean isJobRunning(ServiceId id) {
     return swarm.view().services().containsKey(id)
         && JobRuns.isInProgress(swarm.view(), id, timeline.instant(), limits);
   }
@@ -106,8 +106,8 @@ final class ReplayedAutomation {
               .label(RebalanceLabel.LABEL)
               // The label "REVISION:SLOTS" moves the slots' tasks that are older than that
               // revision. Insert the revision that this update creates in the replay.
-              .map(moves -> moves.replaceFirst("^\\d+", String.valueOf(service.revision() + 1)))
-              .map(moves -> current.withLabel(RebalanceLabel.LABEL, moves));
+              .map(label -> label.replaceFirst("^\\d+", String.valueOf(service.revision() + 1)))
+              .map(label -> current.withLabel(RebalanceLabel.LABEL, label));
     };
   }
 
@@ -118,7 +118,8 @@ final class ReplayedAutomation {
             && Autoscaling.isRequested(recorded)
             && spec.replicas().orElse(0L) > 0
             && recorded.replicas().orElse(0L) > 0;
-    return AutomatedSpecs.clampReplicas(bothAutoscaled ? spec.withMode(recorded.mode()) : spec);
+    return AutomatedSpecs.clampToAutoscaling(
+        bothAutoscaled ? spec.withMode(recorded.mode()) : spec);
   }
 
   /** An update that was not recorded as automatic is replayed as an ordinary update. */

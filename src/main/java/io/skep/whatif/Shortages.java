@@ -42,14 +42,14 @@ final class Shortages implements RunStatistics.TaskListener {
     if (task == null) {
       return;
     }
-    ServiceCounts count = count(task.serviceId());
+    ServiceCounts count = countsOf(task.serviceId());
     count.running += (isRunning(after) ? 1 : 0) - (isRunning(before) ? 1 : 0);
     count.desired += (isReplica(after) ? 1 : 0) - (isReplica(before) ? 1 : 0);
     update(view, task.serviceId(), now);
   }
 
-  private ServiceCounts count(ServiceId service) {
-    return counts.computeIfAbsent(service, first -> new ServiceCounts());
+  private ServiceCounts countsOf(ServiceId service) {
+    return counts.computeIfAbsent(service, serviceId -> new ServiceCounts());
   }
 
   /** Whether the task should be running. A job's task is not counted: it should reach COMPLETE. */
@@ -63,10 +63,10 @@ final class Shortages implements RunStatistics.TaskListener {
 
   /** Starts, extends or ends a service's shortage, by comparing its running tasks with its spec. */
   void update(SwarmView view, ServiceId service, Instant now) {
-    ServiceCounts count = count(service);
+    ServiceCounts count = countsOf(service);
     long missing = desiredCount(view.services().get(service), count) - count.running;
     if (missing <= 0) {
-      close(count, now);
+      endShortage(count, now);
       return;
     }
     count.shortSince = count.shortSince == null ? now : count.shortSince;
@@ -89,7 +89,7 @@ final class Shortages implements RunStatistics.TaskListener {
     return replicas == null ? 1 : replicas;
   }
 
-  private static void close(ServiceCounts count, Instant now) {
+  private static void endShortage(ServiceCounts count, Instant now) {
     if (count.shortSince != null) {
       Duration length = count.total.length().plus(Duration.between(count.shortSince, now));
       count.total = new Shortage(length, count.total.maxMissing());
@@ -99,7 +99,7 @@ final class Shortages implements RunStatistics.TaskListener {
 
   @Override
   public void end(Instant now) {
-    counts.values().forEach(count -> close(count, now));
+    counts.values().forEach(count -> endShortage(count, now));
   }
 
   Shortage of(ServiceId service) {

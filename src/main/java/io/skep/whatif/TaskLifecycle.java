@@ -20,15 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class TaskLifecycle {
   /**
    * One occurrence of a phase. It is ended by a report from the node, or else by a decision of the
-   * managers, the node's loss or the recording's end. {@code end} is set if the task ended too.
+   * managers, the node's loss or the recording's end. {@code endStatus} is set if the task ended
+   * too.
    */
-  record Span(Instant from, Instant until, boolean endedByReport, @Nullable TaskStatus end) {
+  record Span(Instant from, Instant until, boolean endedByReport, @Nullable TaskStatus endStatus) {
     Duration length() {
       return Duration.between(from, until);
     }
 
     Span startingAt(Instant other) {
-      return new Span(other, other.plus(length()), endedByReport, end);
+      return new Span(other, other.plus(length()), endedByReport, endStatus);
     }
   }
 
@@ -71,7 +72,7 @@ final class TaskLifecycle {
   }
 
   /** Returns when the state became the desired state; null if not during the recording. */
-  @Nullable Instant desiredAt(TaskState state) {
+  @Nullable Instant becameDesiredAt(TaskState state) {
     return desired.get(state);
   }
 
@@ -88,7 +89,7 @@ final class TaskLifecycle {
   /** Returns the running phase in which the task exited on its own; empty if it did not. */
   Optional<Span> runUntilExit() {
     return spans.getOrDefault(Phase.RUNNING, List.of()).stream()
-        .filter(span -> span.end() != null)
+        .filter(span -> span.endStatus() != null)
         .findFirst();
   }
 }

@@ -102,13 +102,13 @@ public record WhatIfChanges(
             .findFirst()
             .orElse(null);
     Map<NodeId, NodeJoined> nodes = new TreeMap<>();
-    for (NewNodes kind : addedNodes) {
-      for (int i = 0; i < kind.count(); i++) {
+    for (NewNodes size : addedNodes) {
+      for (int i = 0; i < size.count(); i++) {
         nodes.put(
             new NodeId(ids.next()),
             new NodeJoined(
                 new NodeSpec(null, Map.of(), "worker", "active"),
-                description("new-" + (nodes.size() + 1), kind, template),
+                description("new-" + (nodes.size() + 1), size, template),
                 new NodeStatus(NodeState.READY, null, null),
                 null));
       }
@@ -117,12 +117,12 @@ public record WhatIfChanges(
   }
 
   private static NodeDescription description(
-      String hostname, NewNodes kind, @Nullable NodeDescription template) {
+      String hostname, NewNodes size, @Nullable NodeDescription template) {
     EngineDescription engine = template == null ? null : template.engine();
     return new NodeDescription(
             hostname,
             template == null ? null : template.platform(),
-            new Resources(kind.nanoCpus(), kind.memoryBytes(), null),
+            new Resources(size.nanoCpus(), size.memoryBytes(), null),
             engine == null
                 ? null
                 : new EngineDescription(engine.engineVersion(), Map.of(), engine.plugins()),

@@ -72,7 +72,7 @@ final class ProcessWatchTest {
     assertThat(watch.hasRunningContainer()).isFalse();
     assertThat(looks(30))
         .singleElement()
-        .matches(status -> status.hasLostContainer() && !status.runsHealthily());
+        .matches(status -> status.hasContainerEndedError() && !status.runsHealthily());
     assertThat(told).extracting(each -> each.get("t").isRunning()).containsExactly(true, false);
   }
 
@@ -83,7 +83,7 @@ final class ProcessWatchTest {
     end(42);
     looks(2);
     watch.onReported(TASK, status(TaskState.RUNNING).withError(Instant.EPOCH, "waiting for it"));
-    assertThat(looks(30)).singleElement().matches(TaskStatus::hasLostContainer);
+    assertThat(looks(30)).singleElement().matches(TaskStatus::hasContainerEndedError);
   }
 
   @Test
@@ -111,7 +111,7 @@ final class ProcessWatchTest {
     process(42, CONTAINER, 5);
     looks(1);
     process(42, "another", 9);
-    assertThat(looks(2)).singleElement().matches(TaskStatus::hasLostContainer);
+    assertThat(looks(2)).singleElement().matches(TaskStatus::hasContainerEndedError);
   }
 
   @Test

@@ -207,7 +207,7 @@ public final class SteppedAgent {
       case AgentMessage.ReportsStored stored ->
           link.acknowledge(stored.batch()).forEach(report -> stored(report));
       case AgentMessage.Networks networks ->
-          link.networksApplied(
+          link.notifyNetworksApplied(
               new ContainerNetworks.AppliedState(networks.update().version(), List.of()));
       case AgentMessage.RegisterAgain again -> {
         if (link.isConnectedTo(again.dispatcher())) {

@@ -115,7 +115,7 @@ final class SimulatedNodes implements AutoCloseable {
     NodeJoinResponse grant =
         Objects.requireNonNullElseGet(
                 joins,
-                () -> ControlClient.joining(system, JoinTrust.unverified(), settings.control()))
+                () -> ControlClient.forJoining(system, JoinTrust.unverified(), settings.control()))
             .post(
                 ControlClient.address(manager),
                 JoinRoutes.JOIN_PATH,

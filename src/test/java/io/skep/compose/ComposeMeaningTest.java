@@ -243,7 +243,7 @@ final class ComposeMeaningTest {
     assertThat(stack.networks().getLast().name()).hasSize(63);
     assertThat(stack.secrets().getFirst().name()).hasSize(64);
     ServiceSpec first = stack.services().getFirst().spec();
-    assertThat(ComposeService.key(first.name(), first.labels(), first.taskTemplate()))
+    assertThat(ComposeService.keyInFile(first.name(), first.labels(), first.taskTemplate()))
         .contains(key + "1");
   }
 

@@ -64,7 +64,7 @@ public final class Knocking {
             .withEntity(ContentTypes.APPLICATION_JSON, "GET".equals(method) ? "" : "[]");
     try {
       HttpResponse answer =
-          await(ControlClient.joining(actors, tls, SessionPeers.CONTROL).send(port, request));
+          await(ControlClient.forJoining(actors, tls, SessionPeers.CONTROL).send(port, request));
       answer.discardEntityBytes(actors);
       int status = answer.status().intValue();
       return status == 401 || status == 403 ? Integer.toString(status) : IN;

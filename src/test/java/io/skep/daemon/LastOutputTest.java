@@ -238,7 +238,7 @@ final class LastOutputTest {
   /** All that somebody with the manager's disk and keys can read. */
   private String onDisk(String manager) throws IOException {
     Path swarm = folder.resolve(manager).resolve("swarm");
-    var cipher = NodeKeys.open(swarm).vaultCipher();
+    var cipher = NodeKeys.open(swarm).secretCipher();
     StringBuilder all = new StringBuilder();
     for (String sealed : new OutputFiles(swarm, cipher).export()) {
       all.append(cipher.decrypt(new Sealed(sealed)));

@@ -137,7 +137,7 @@ final class EndedContainersTest {
     swarm.reaches("u", TaskState.RUNNING);
     after(0, Map.of("u", Liveness.ENDED));
     after(seconds - 1, Map.of());
-    assertThat(status("u").hasLostContainer()).isTrue();
+    assertThat(status("u").hasContainerEndedError()).isTrue();
     after(1, Map.of());
     assertThat(status("u").state()).isEqualTo(end);
   }

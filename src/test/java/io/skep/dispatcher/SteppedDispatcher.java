@@ -48,7 +48,7 @@ public final class SteppedDispatcher {
     this.nodes =
         new NodeMonitor(
             commands, clock, ids, nanos, FailureDetectorSettings.defaults(), this::noted);
-    nodes.takeOver(view);
+    nodes.onBecameLeader(view);
   }
 
   private void noted(NodeMonitor.SentCommand asked, CompletionStage<CommandResult> outcome) {

@@ -2,7 +2,7 @@ package io.skep.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.leader.Leader.Lead;
+import io.skep.leader.Leader.BecameLeader;
 import io.skep.leader.Leader.StepDown;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -53,9 +53,9 @@ final class LeaderTest {
 
   @Test
   void aNewTermStartsOnlyAfterTheOldOneHasEnded() {
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("start 1");
-    leader.tell(new Lead(2));
+    leader.tell(new BecameLeader(2));
     seen.expectMessage("stop 1");
     seen.expectMessage("start 2");
     seen.expectNoMessage(QUIET);
@@ -63,7 +63,7 @@ final class LeaderTest {
 
   @Test
   void steppingDownEndsTheLeadersServicesAndNothingStarts() {
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("start 1");
     leader.tell(new StepDown(1));
     seen.expectMessage("stop 1");
@@ -73,12 +73,12 @@ final class LeaderTest {
 
   @Test
   void aTermWaitsForWhatTheOneBeforeItWrote() {
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("start 1");
     CompletableFuture<Void> written = new CompletableFuture<>();
     writes.set(written);
     leader.tell(new StepDown(1));
-    leader.tell(new Lead(2));
+    leader.tell(new BecameLeader(2));
     seen.expectMessage("stop 1");
     seen.expectNoMessage(QUIET);
     assertThat(commands.acceptsCommands()).isFalse();
@@ -92,43 +92,43 @@ final class LeaderTest {
   void aTermThatEndsWhileItWaitsForWritesIsNotLed() {
     CompletableFuture<Void> written = new CompletableFuture<>();
     writes.set(written);
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     leader.tell(new StepDown(1));
     written.complete(null);
     seen.expectNoMessage(QUIET);
-    leader.tell(new Lead(2));
+    leader.tell(new BecameLeader(2));
     seen.expectMessage("start 2");
   }
 
   @Test
   void wordOfAnOlderTermChangesNothing() {
-    leader.tell(new Lead(3));
+    leader.tell(new BecameLeader(3));
     seen.expectMessage("start 3");
     leader.tell(new StepDown(2));
-    leader.tell(new Lead(2));
+    leader.tell(new BecameLeader(2));
     seen.expectNoMessage(QUIET);
   }
 
   /** This happens if a journal delays its writes for a moment and no other manager is elected. */
   @Test
   void aTermThatWasLostAndCameBackIsLedAgain() {
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("start 1");
     leader.tell(new StepDown(1));
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("stop 1");
     seen.expectMessage("start 1");
   }
 
   @Test
   void whoEndsWaitsForTheLeadersServicesAndStartsNoOthers() {
-    leader.tell(new Lead(1));
+    leader.tell(new BecameLeader(1));
     seen.expectMessage("start 1");
     CompletableFuture<Void> ended = new CompletableFuture<>();
     leader.tell(new Leader.Shutdown(ended));
     ended.join();
     seen.expectMessage("stop 1");
-    leader.tell(new Lead(2));
+    leader.tell(new BecameLeader(2));
     seen.expectNoMessage(QUIET);
     assertThat(commands.acceptsCommands()).isFalse();
   }

@@ -2,7 +2,7 @@ package io.skep.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.migration.MigrationSteps.Join;
+import io.skep.migration.MigrationSteps.JoinStep;
 import io.skep.migration.MigrationSteps.ReturnStep;
 import io.skep.migration.MigrationSteps.StartStep;
 import java.util.ArrayDeque;
@@ -95,7 +95,9 @@ final class MigrationStepsTest {
     }
     assertThat(performed)
         .containsAll(
-            Stream.of(movesFirst ? StartStep.values() : Join.values()).map(Enum::name).toList());
+            Stream.of(movesFirst ? StartStep.values() : JoinStep.values())
+                .map(Enum::name)
+                .toList());
   }
 
   private Host run(Host from, List<? extends Enum<?>> steps) {

@@ -61,7 +61,7 @@ final class NodeKeysTest {
     assertThat(NodeKeys.open(swarm).signer("skep/c1").toText()).isEqualTo(signer.toText());
 
     UnlockKey key = UnlockKey.create(RANDOM);
-    nodeKeys.lock(nodeKeys.vaultCipher().encrypt(key.text()));
+    nodeKeys.lock(nodeKeys.secretCipher().encrypt(key.text()));
     assertThat(Files.readString(NodeKeys.keysDir(swarm).resolve("chest.json")))
         .doesNotContain("signer");
     assertThat(NodeKeys.unlock(swarm, key).signer("skep/c1").toText()).isEqualTo(signer.toText());
@@ -71,7 +71,7 @@ final class NodeKeysTest {
   void theCertificateOfALockedManagerIsShownToo() throws IOException {
     NodeKeys nodeKeys = NodeKeys.open(swarm);
     UnlockKey key = UnlockKey.create(RANDOM);
-    Sealed sealed = nodeKeys.vaultCipher().encrypt(key.text());
+    Sealed sealed = nodeKeys.secretCipher().encrypt(key.text());
     nodeKeys.lock(sealed);
     Credentials credentials = nodeKeys.credentials();
     credentials.replace(certified(NodeRole.MANAGER));

@@ -50,7 +50,7 @@ record AutomationDefect(String law, Mutation mutation) {
             "a run starts while the one before it stops",
             "runs do not overlap",
             "orchestrator/JobPlan",
-            "mustWait |= !service.hasStopped(task);",
+            "mustWait |= !context.hasStopped(task);",
             ""));
   }
 
@@ -110,7 +110,7 @@ record AutomationDefect(String law, Mutation mutation) {
             "a rollback keeps the autoscaler's replicas",
             "entity/service/AutomatedSpecs",
             "withReplicas(earlier, service.spec().replicas().orElse(1L))",
-            "clampReplicas(earlier)"),
+            "clampToAutoscaling(earlier)"),
         of(
             "a digest that was rolled back is tried again",
             "a rolled-back digest is not retried",

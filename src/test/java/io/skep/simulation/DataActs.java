@@ -110,7 +110,7 @@ record DataActs(SimulatedSwarm swarm, HostDisks disks, DataLedger ledger, List<H
     for (CopyRemoval removal : CopyRemoval.candidates(data, "")) {
       VolumeRecord copy = removal.copy();
       HostDisk host = disks.reach(data.currentNode(copy.host())).orElse(null);
-      if (removal.obstacle(surveys).isEmpty()
+      if (removal.reasonToKeep(surveys).isEmpty()
           && !removal.isUnreachable()
           && host != null
           && host.node.engine().volumeUsers(copy.name()).stream()

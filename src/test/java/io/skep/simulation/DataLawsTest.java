@@ -293,18 +293,19 @@ final class DataLawsTest extends LawBench {
     start(old);
     reportFiles();
     ServiceSpec away = DB.constraints("node.hostname==n2").mounting(DATA);
-    assertThat(DataRisks.updateWarnings(swarm.view(), old, away))
+    assertThat(DataRisks.dataLossWarnings(swarm.view(), old, away))
         .singleElement()
         .asString()
         .startsWith("db cannot run on n1, and starts without its volume data");
     assertThat(
-            DataRisks.updateWarnings(swarm.view(), old, away.withLabel(DataPolicy.LABEL, "never")))
+            DataRisks.dataLossWarnings(
+                swarm.view(), old, away.withLabel(DataPolicy.LABEL, "never")))
         .isEmpty();
     ServiceSpec pinned = DB.constraints("node.hostname==n1").mounting(DATA);
-    assertThat(DataRisks.updateWarnings(swarm.view(), old, pinned)).isEmpty();
+    assertThat(DataRisks.dataLossWarnings(swarm.view(), old, pinned)).isEmpty();
     update(pinned);
     swarm.availability(home, "drain");
-    assertThat(DataRisks.updateWarnings(swarm.view(), pinned, old)).hasSize(1);
+    assertThat(DataRisks.dataLossWarnings(swarm.view(), pinned, old)).hasSize(1);
   }
 
   @ParameterizedTest

@@ -90,7 +90,7 @@ final class DrainLaws {
         && node.isReady()
         && task.isRunnable()
         && task.state() == TaskState.RUNNING
-        && Moves.moveStopping(view, task).isEmpty()
+        && Moves.moveRequiringStop(view, task).isEmpty()
         && view.shared().homes().switchBackIndex(task).isEmpty()
         && NodeDrain.of(view, task.nodeId()).filter(drain -> !drain.isOver(now)).isPresent();
   }

@@ -179,7 +179,7 @@ final class HostDisk implements VolumeStore, VolumeDisk {
   }
 
   @Override
-  public Optional<VolumeWriter> writer(String container) {
+  public Optional<VolumeWriter> describeWriter(String container) {
     return node.engine().writer(container);
   }
 }

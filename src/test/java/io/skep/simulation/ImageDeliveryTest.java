@@ -100,7 +100,7 @@ final class ImageDeliveryTest {
                     task ->
                         !bench
                             .images
-                            .holders(PinnedImage.in(task.spec()).orElseThrow())
+                            .holders(PinnedImage.ofTask(task.spec()).orElseThrow())
                             .contains(task.nodeId()))
                 .forEach(waiting::add));
     return waiting;

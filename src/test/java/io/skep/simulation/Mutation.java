@@ -107,8 +107,8 @@ record Mutation(String name, List<Patch> patches) {
                 "&& entry.value().state().compareTo(TaskState.ASSIGNED) <= 0")
             .and(
                 "entity/task/TaskDecider",
-                "if (state.state().compareTo(TaskState.ASSIGNED) >= 0) {",
-                "if (state.state().compareTo(TaskState.STARTING) >= 0) {"),
+                "if (task.state().compareTo(TaskState.ASSIGNED) >= 0) {",
+                "if (task.state().compareTo(TaskState.STARTING) >= 0) {"),
         of(
             "a task's state goes back",
             "entity/task/TaskDecider",
@@ -164,7 +164,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "a drain does not wait for the replacement",
             "orchestrator/ReplicatedDrain",
-            "if (throttle.canServeFor(replacement, old)) {",
+            "if (throttle.canTakeOverFrom(replacement, old)) {",
             "if (replacement.isWanted()) {"),
         of(
             "a drain stops the last replica",

@@ -183,7 +183,7 @@ final class OneOffStory {
   /** The reason may be over by the time that the leader's command is stored. */
   private void excuse(SwarmView view, TaskId id) {
     Task task = view.task(id).orElseThrow().value();
-    if (view.service(OneOffNames.originService(task.serviceId())).isEmpty()
+    if (view.service(OneOffNames.realServiceId(task.serviceId())).isEmpty()
         || (task.nodeId() != null
             && view.node(task.nodeId())
                 .filter(it -> !it.value().isDown() && !it.value().isDrained())

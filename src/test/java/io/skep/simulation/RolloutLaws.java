@@ -179,7 +179,7 @@ final class RolloutLaws {
         || node.isDown()
         || node.isDrained()
         || service.isStopped()
-        || Moves.moveStopping(view, task).isPresent()
+        || Moves.moveRequiringStop(view, task).isPresent()
         || view.shared().homes().switchBackIndex(task).isPresent()
         || (task.spec().containerSpec().mounts() != null
             && service.spec().label("io.skep.data.move").filter("never"::equals).isPresent())

@@ -158,7 +158,7 @@ public record Specs(
   public ServiceSpec mounting(Mount... mounts) {
     return build()
         .withTaskTemplate(
-            task(container(image).withExpandedTemplates(null, null, List.of(mounts))));
+            task(container(image).withHostnameEnvMounts(null, null, List.of(mounts))));
   }
 
   /** Returns the writable mount of a named volume. */

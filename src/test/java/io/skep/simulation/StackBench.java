@@ -182,7 +182,7 @@ final class StackBench {
     if (images != null) {
       StackImages known = images.apply(stack);
       return known.addFindings(
-          StackDraft.of(swarm.view(), spec, stack, known.optionsWithPins(), tools()));
+          StackDraft.of(swarm.view(), spec, stack, known.optionsWithImagePins(), tools()));
     }
     return StackDraft.of(
         swarm.view(),

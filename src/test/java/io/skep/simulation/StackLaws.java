@@ -104,8 +104,9 @@ final class StackLaws implements DryRunSwarm.Listener {
                                 "a volume has one service at a time",
                                 writers
                                     .computeIfAbsent(
-                                        volume, _ -> OneOffNames.originName(task.serviceName()))
-                                    .equals(OneOffNames.originName(task.serviceName())),
+                                        volume,
+                                        _ -> OneOffNames.realServiceName(task.serviceName()))
+                                    .equals(OneOffNames.realServiceName(task.serviceName())),
                                 volume)));
   }
 

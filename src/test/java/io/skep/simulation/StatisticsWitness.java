@@ -168,7 +168,7 @@ final class StatisticsWitness {
   }
 
   private void check(FinishedLog log, Period asked, Optional<String> service) {
-    Period period = asked.after(log.view().current().horizon());
+    Period period = asked.completePart(log.view().current().horizon());
     List<ServiceWeek> answer = period.read(log.history(), log.view(), service, spec -> true);
     Instant start = log.horizon() == 0 ? asked.start() : later(asked.start(), time(log.horizon()));
     List<ServiceWeek> expected = new ArrayList<>();

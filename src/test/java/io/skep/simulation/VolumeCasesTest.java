@@ -315,7 +315,8 @@ final class VolumeCasesTest {
     run(600);
     assertThat(error("db")).contains(why, "run: skep volume release data n");
     ServiceId db = bench.swarm.view().serviceNamed("db").orElseThrow();
-    assertThat(VolumeWaits.ofReplacement(bench.swarm.view(), first.id(), db, 1).orElseThrow())
+    assertThat(
+            VolumeWaits.replacementWaitReason(bench.swarm.view(), first.id(), db, 1).orElseThrow())
         .contains(why);
     bench.release(bench.id("data"), first.id());
     run(20);
@@ -448,7 +449,7 @@ final class VolumeCasesTest {
     bench.give(id, new VolumeCommand.SuspendVolume());
     bench.give(
         id,
-        new VolumeCommand.DetachFromSuspects(
+        new VolumeCommand.DetachFromHosts(
             Volumes.possiblyAttachedHosts(bench.swarm.view(), bench.volume("data"))));
     int calls = bench.storage.calls();
     first.powerOff();

@@ -233,7 +233,7 @@ final class WhyTest {
     await(
         () ->
             new DisplayNames(swarm.view())
-                .newestTaskIn("web.1")
+                .newestTaskInSlot("web.1")
                 .flatMap(swarm.view()::task)
                 .filter(task -> task.value().nodeId() != null)
                 .isPresent());
@@ -299,7 +299,7 @@ final class WhyTest {
 
   private SimulatedNode nodeOfFirstTask() {
     SwarmView view = swarm.view();
-    TaskId task = new DisplayNames(view).newestTaskIn("web.1").orElseThrow();
+    TaskId task = new DisplayNames(view).newestTaskInSlot("web.1").orElseThrow();
     NodeId node = view.task(task).orElseThrow().value().nodeId();
     return nodes.stream().filter(each -> each.id().equals(node)).findFirst().orElseThrow();
   }

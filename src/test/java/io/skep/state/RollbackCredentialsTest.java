@@ -57,6 +57,6 @@ final class RollbackCredentialsTest {
             new TaskStatus(Life.START, TaskState.REJECTED, null, error, null, null)),
         COMMAND);
 
-    assertThat(RollbackCredentials.keepsCurrent(log.view().current(), ID)).isEqualTo(stays);
+    assertThat(RollbackCredentials.keepsRegistryAuth(log.view().current(), ID)).isEqualTo(stays);
   }
 }

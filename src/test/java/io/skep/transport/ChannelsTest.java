@@ -240,7 +240,7 @@ final class ChannelsTest {
   @Test
   void noSessionBeginsWithoutACertificate() {
     ControlClient nobody =
-        ControlClient.joining(port.system(), JoinTrust.unverified(), ControlPort.SETTINGS);
+        ControlClient.forJoining(port.system(), JoinTrust.unverified(), ControlPort.SETTINGS);
     assertThatThrownBy(
             () ->
                 await(

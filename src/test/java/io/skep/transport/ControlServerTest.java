@@ -68,7 +68,7 @@ final class ControlServerTest {
     TestPki pki = new TestPki(folder, "swarm");
     try (ControlPort port = new ControlPort(pki.manager("m1"), this::allowed, whoAmI())) {
       ControlClient nobody =
-          ControlClient.joining(port.system(), JoinTrust.unverified(), ControlPort.SETTINGS);
+          ControlClient.forJoining(port.system(), JoinTrust.unverified(), ControlPort.SETTINGS);
 
       assertThat(await(nobody.get(port.address(), "/anyone", String.class))).isEqualTo("nobody");
       assertThatThrownBy(() -> await(nobody.get(port.address(), "/member", String.class)))
@@ -212,7 +212,7 @@ final class ControlServerTest {
                                 .map(
                                     message ->
                                         TextMessage.create(
-                                            request.parameter("word")
+                                            request.pathParameter("word")
                                                 + message.asTextMessage().getStrictText())))));
     try (ControlPort port = new ControlPort(pki.manager("m1"), this::allowed, routes)) {
       Flow<Message, Message, java.util.concurrent.CompletionStage<Message>> one =

@@ -28,7 +28,7 @@ record ContainerRequests(Engine engine, PayloadFiles secretFiles, TaskSockets so
     requireMountable(TaskWork.spec(task), mounts);
     return ContainerRequest.of(
             task,
-            expanded.withExpandedTemplates(expanded.hostname(), expanded.env(), mounts),
+            expanded.withHostnameEnvMounts(expanded.hostname(), expanded.env(), mounts),
             secretFiles.write(task, expanded, engine::confinement))
         .withOptions(new SharedContainers(engine).resolvedOptions(task));
   }

@@ -46,7 +46,7 @@ public final class EarlierContainers {
   private final Map<String, AssignedTask> desiredTasks = new ConcurrentHashMap<>();
 
   /** The last error from stopping a task's container. */
-  private final Map<String, String> stopErrors = new ConcurrentHashMap<>();
+  private final Map<String, String> stopErrorByTask = new ConcurrentHashMap<>();
 
   private final Set<String> stopping = ConcurrentHashMap.newKeySet();
   private final Set<String> formerNodes = ConcurrentHashMap.newKeySet();
@@ -78,12 +78,12 @@ public final class EarlierContainers {
   }
 
   public void recordStopError(TaskId task, String error) {
-    stopErrors.put(task.value(), error);
+    stopErrorByTask.put(task.value(), error);
   }
 
   public void forget(TaskId task) {
     desiredTasks.remove(task.value());
-    stopErrors.remove(task.value());
+    stopErrorByTask.remove(task.value());
   }
 
   /** Returns why the task's container must not start yet; empty if it may. Blocks. */
@@ -97,7 +97,7 @@ public final class EarlierContainers {
         .filter(_ -> engine.inspect(task.name()).filter(ContainerView::wasStarted).isEmpty())
         .map(
             found -> {
-              String error = stopErrors.get(found.container().label(TaskLabels.TASK_ID));
+              String error = stopErrorByTask.get(found.container().label(TaskLabels.TASK_ID));
               return found.message() + (error == null ? "" : ": " + error);
             });
   }
@@ -166,12 +166,12 @@ public final class EarlierContainers {
     String name = container.label(TaskLabels.TASK_NAME);
     try {
       engine.stop(container.id(), grace);
-      stopErrors.remove(task);
+      stopErrorByTask.remove(task);
       LOG.info(
           "stopped container {}, which node {} has left on this host", name, nodeIdOf(container));
       return true;
     } catch (EngineException e) {
-      if (stopErrors.put(task, e.message()) == null) {
+      if (stopErrorByTask.put(task, e.message()) == null) {
         LOG.warn("cannot stop container {} of node {}: {}", name, nodeIdOf(container), e.message());
       }
       return false;

@@ -58,7 +58,7 @@ public record SingleWriterRule(Predicate<String> isDesired, Set<String> formerNo
     ContainerSpec spec = task.spec().containerSpec();
     return !OneOffNames.isOneOff(task.serviceId())
         && (needsExclusiveSlot(task)
-            || SlotVolumes.keepsAnonymous(task)
+            || SlotVolumes.keepsAnonymousVolumes(task)
             || (spec != null && spec.mounts() != null && !spec.mounts().isEmpty()));
   }
 

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 record SlotVolumes(Engine engine) {
   /** Whether anonymous volumes outlive the task. A {@code skep run} task gets empty ones. */
-  static boolean keepsAnonymous(AssignedTask task) {
+  static boolean keepsAnonymousVolumes(AssignedTask task) {
     return !OneOffNames.isOneOff(task.serviceId())
-        && AnonymousVolumes.areKept(task.serviceLabels());
+        && AnonymousVolumes.areRetained(task.serviceLabels());
   }
 
   /** Returns the mounts plus the image's VOLUME paths, with a name for each anonymous volume. */
   @Nullable List<Mount> withVolumeNames(AssignedTask task, @Nullable List<Mount> specMounts) {
-    if (!keepsAnonymous(task)) {
+    if (!keepsAnonymousVolumes(task)) {
       return specMounts;
     }
     List<Mount> mounts = new ArrayList<>(Objects.requireNonNullElse(specMounts, List.of()));
@@ -55,7 +55,7 @@ record SlotVolumes(Engine engine) {
     String target = AnonymousVolumes.normalizeTarget(mount.target());
     // Adopted volumes are those of earlier containers, which a service label assigns to the slot.
     List<String> adopted =
-        AnonymousVolumes.adopted(task.serviceLabels()).stream()
+        AnonymousVolumes.listedInLabel(task.serviceLabels()).stream()
             .filter(each -> each.slot() == task.slot() && each.target().equals(target))
             .map(AnonymousVolumes.Adopted::volume)
             .toList();
@@ -106,7 +106,7 @@ record SlotVolumes(Engine engine) {
 
   /** Returns the names of the kept anonymous volumes that the task's container writes to. */
   List<String> volumeNames(AssignedTask task) {
-    return !keepsAnonymous(task)
+    return !keepsAnonymousVolumes(task)
         ? List.of()
         : engine.list(Map.of(TaskLabels.TASK_ID, task.id().value())).stream()
             .flatMap(container -> container.writableVolumes().stream())

@@ -39,7 +39,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
    * pull by digest leaves the tag on the old image, to which a stack would revert if it were
    * removed and deployed again.
    */
-  public Optional<String> tagToPull() {
+  public Optional<String> extraTagToPull() {
     return (policy() == PullPolicy.MISSING || policy() == PullPolicy.TAKEN_OVER)
             && specImage().matches(".*:[^/@]+@.*")
             && previousImage().isEmpty()
@@ -77,7 +77,7 @@ public record TaskImage(Engine engine, AssignedTask task) {
                 ComposeLabels.PROJECT,
                 task.serviceLabels().getOrDefault(ServiceSpec.STACK_LABEL, ""),
                 ComposeLabels.SERVICE,
-                ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec())
+                ComposeService.keyInFile(task.serviceName(), task.serviceLabels(), task.spec())
                     .orElse(""),
                 ComposeLabels.ONE_OFF,
                 "False"))

@@ -23,8 +23,8 @@ final class TaskTemplates {
     TaskDependencies dependencies = task.dependencies();
     String slot = task.slot() == 0 ? task.nodeId().value() : Long.toString(task.slot());
     return new TaskContext(
-        OneOffNames.originService(task.serviceId()).value(),
-        OneOffNames.originName(task.serviceName()),
+        OneOffNames.realServiceId(task.serviceId()).value(),
+        OneOffNames.realServiceName(task.serviceName()),
         task.serviceLabels(),
         task.nodeId().value(),
         dependencies.hostname(),

@@ -83,7 +83,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   }
 
   private static String waitMessage(AssignedTask task, Request request, Obstacle obstacle) {
-    String service = OneOffNames.originName(task.serviceName());
+    String service = OneOffNames.realServiceName(task.serviceName());
     return switch (obstacle) {
       case LostVolume lost when task.dependencies().localVolumes() == null ->
           TaskStatus.AWAITS_DATA + lost.message() + "; see the label " + DataPolicy.LABEL;
@@ -102,25 +102,27 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   private Request buildRequest(AssignedTask task) throws IOException {
     ContainerSpec spec = Objects.requireNonNull(task.spec().containerSpec());
     List<ExpectedVolume> leaderRecords = task.dependencies().localVolumes();
-    Map<String, Boolean> mounts = new TreeMap<>();
+    Map<String, Boolean> writableByName = new TreeMap<>();
     try {
-      LocalVolumes.readOnly(task.spec()).forEach(name -> mounts.put(name, false));
+      LocalVolumes.readOnly(task.spec()).forEach(name -> writableByName.put(name, false));
       LocalVolumes.writable(task.spec())
-          .forEach(source -> mounts.put(TaskTemplates.expandText(task, source), true));
+          .forEach(source -> writableByName.put(TaskTemplates.expandText(task, source), true));
     } catch (TemplateException e) {
-      mounts.clear(); // The task is rejected when its container is created.
+      writableByName.clear(); // The task is rejected when its container is created.
     }
-    mounts.keySet().removeIf(name -> !LocalVolumes.isVolumeName(name));
+    writableByName.keySet().removeIf(name -> !LocalVolumes.isVolumeName(name));
     List<ExpectedVolume> expected =
-        leaderRecords == null ? expectedFromHomes(task, spec, !mounts.isEmpty()) : leaderRecords;
+        leaderRecords == null
+            ? expectedFromHomes(task, spec, !writableByName.isEmpty())
+            : leaderRecords;
     expected.stream()
         .map(ExpectedVolume::name)
         .filter(name -> isSlotAnonymousVolume(task, name))
-        .forEach(name -> mounts.put(name, true));
+        .forEach(name -> writableByName.put(name, true));
     createDeviceVolumes(task, spec, expected);
     return new Request(
         new VolumeWriter(task.name(), TaskLabels.of(task, spec), Program.of(spec)),
-        mounts,
+        writableByName,
         expected);
   }
 
@@ -176,10 +178,10 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
         required.replaceAll((_, _) -> false);
       }
     }
-    List<ExpectedVolume.Service> own =
+    List<ExpectedVolume.Service> ownService =
         List.of(
             new ExpectedVolume.Service(
-                OneOffNames.originName(task.serviceName()), Program.of(spec)));
+                OneOffNames.realServiceName(task.serviceName()), Program.of(spec)));
     // Arguments: no marker ID; state; services; not pruned; not being moved; may be emptied.
     return required.entrySet().stream()
         .map(
@@ -188,7 +190,7 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
                     each.getKey(),
                     "",
                     each.getValue() ? CopyState.MISSING : CopyState.EMPTY,
-                    own,
+                    ownService,
                     true,
                     false,
                     false,
@@ -199,10 +201,10 @@ public record TaskVolumeCheck(Engine engine, VolumeGate gate, VolumeDisk disk) {
   /** Whether it is an anonymous volume that the slot keeps, or that a label tells it to adopt. */
   private static boolean isSlotAnonymousVolume(AssignedTask task, String volume) {
     String service = task.serviceName();
-    return SlotVolumes.keepsAnonymous(task)
+    return SlotVolumes.keepsAnonymousVolumes(task)
         && ((AnonymousVolumes.isAnonymousVolume(volume, service)
                 && volume.startsWith(service + "." + task.slot() + "."))
-            || AnonymousVolumes.adopted(task.serviceLabels()).stream()
+            || AnonymousVolumes.listedInLabel(task.serviceLabels()).stream()
                 .anyMatch(each -> each.slot() == task.slot() && each.volume().equals(volume)));
   }
 }

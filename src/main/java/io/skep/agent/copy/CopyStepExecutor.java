@@ -14,17 +14,17 @@ import java.util.List;
 final class CopyStepExecutor {
   private final DataInputStream in;
   private final Directory pool;
-  private final ContentReceiver content;
+  private final ContentReceiver receiver;
   private final boolean isFinalPass;
   private final List<Directory> directories = new ArrayList<>();
   private final List<String> path = new ArrayList<>();
   private String currentName = "";
 
   CopyStepExecutor(
-      DataInputStream in, Directory pool, ContentReceiver content, boolean isFinalPass) {
+      DataInputStream in, Directory pool, ContentReceiver receiver, boolean isFinalPass) {
     this.in = in;
     this.pool = pool;
-    this.content = content;
+    this.receiver = receiver;
     this.isFinalPass = isFinalPass;
   }
 
@@ -51,14 +51,14 @@ final class CopyStepExecutor {
       case LEAVE -> leave(current, Attributes.read(in), in.readLong());
       case REMOVE -> remove(current);
       case LINK -> { // links a file from the pool
-        content.checkCanChange(0);
+        receiver.checkCanChange(0);
         pool.link(Long.toString(in.readLong()), current, currentName);
       }
       // adds to the pool
       case POOL -> current.link(currentName, pool, Long.toString(in.readLong()));
       // OPEN starts a regular file, NODE a special one; the boolean says whether it is new.
-      case OPEN -> content.receiveFile(current, currentName, in.readBoolean());
-      case NODE -> content.receiveSpecialFile(current, currentName, in.readBoolean());
+      case OPEN -> receiver.receiveFile(current, currentName, in.readBoolean());
+      case NODE -> receiver.receiveSpecialFile(current, currentName, in.readBoolean());
       // read by receiveFile
       case WRITE, PUNCH, CLOSE -> throw Wire.unexpected(step + " outside a file");
     }
@@ -70,7 +70,7 @@ final class CopyStepExecutor {
     }
     if (isNew) {
       // fails if out of space, or only comparing
-      content.checkCanChange(ContentReceiver.INODE_BYTES);
+      receiver.checkCanChange(ContentReceiver.INODE_BYTES);
       current.createDirectory(currentName);
     }
     Directory child = current.openSubdirectory(currentName);
@@ -85,7 +85,7 @@ final class CopyStepExecutor {
     if (checksum(current) != checksum) {
       throw new FileException("the copy of this directory has other entries than the original");
     }
-    content.applyAttributes(attributes, current.inode(), current.inode().status());
+    receiver.applyAttributes(attributes, current.inode(), current.inode().status());
     directories.removeLast();
     path.removeLast();
     if (!directories.isEmpty()) {
@@ -107,7 +107,7 @@ final class CopyStepExecutor {
   }
 
   private void remove(Directory current) throws IOException {
-    content.checkCanChange(0);
+    receiver.checkCanChange(0);
     try (Directory child = current.openSubdirectory(currentName)) {
       if (child == null) {
         current.removeFile(currentName);

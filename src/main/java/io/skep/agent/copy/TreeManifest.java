@@ -44,9 +44,9 @@ final class TreeManifest implements TreeWalk.Visitor {
         depth--;
         continue;
       }
-      long position =
+      long chunkListOffset =
           entry.chunkListOffset() == Entry.HARD_LINK ? Entry.HARD_LINK : chunkLists.size();
-      if (entry.type() == FileStatus.S_IFREG && position != Entry.HARD_LINK) {
+      if (entry.type() == FileStatus.S_IFREG && chunkListOffset != Entry.HARD_LINK) {
         for (FileChunk chunk = FileChunk.read(in); chunk != null; chunk = FileChunk.read(in)) {
           chunk.write(chunkLists.appendStream());
         }
@@ -58,7 +58,7 @@ final class TreeManifest implements TreeWalk.Visitor {
               entry.type(),
               entry.size(),
               entry.linkTarget(),
-              position,
+              chunkListOffset,
               entry.poolId(),
               Entry.ChangeStamp.NONE));
       depth += entry.isDirectory() ? 1 : 0;

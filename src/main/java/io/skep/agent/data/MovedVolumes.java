@@ -35,12 +35,12 @@ public final class MovedVolumes {
     this.engine = engine;
   }
 
-  Optional<String> destination(Path volumesDir, String volume) throws IOException {
+  Optional<String> destinationHost(Path volumesDir, String volume) throws IOException {
     return Optional.ofNullable(read(volumesDir).get(volume));
   }
 
   /** Omits the empty volumes that moves left behind, so that no deployment chooses them. */
-  public Inventory withoutMovedAway(Inventory inventory) {
+  public Inventory dropMovedVolumes(Inventory inventory) {
     List<Inventory.Volume> remaining = new ArrayList<>(inventory.volumes());
     if (!remaining.isEmpty()) {
       try {

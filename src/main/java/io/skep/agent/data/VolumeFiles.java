@@ -111,8 +111,8 @@ public final class VolumeFiles implements VolumeDisk {
     }
     VolumeStore.Volume volume = engine.volumes().find(name).orElse(null);
     if (volume == null) {
-      boolean copiedIn = atDefaultPath != null && atDefaultPath.files() == CopyState.FILLED;
-      return copiedIn
+      boolean hasUnlistedFiles = atDefaultPath != null && atDefaultPath.files() == CopyState.FILLED;
+      return hasUnlistedFiles
           ? Objects.requireNonNull(atDefaultPath)
           : FoundVolume.unmarked(false, CopyState.EMPTY, diskId);
     }
@@ -189,14 +189,14 @@ public final class VolumeFiles implements VolumeDisk {
   }
 
   @Override
-  public synchronized FoundVolume mark(String name, boolean sealed) throws IOException {
+  public synchronized FoundVolume mark(String name, boolean filledWhileIdle) throws IOException {
     FoundVolume found = inspect(name);
     Path volumesDir = volumesDirectory().orElse(null);
     if (volumesDir == null || !found.exists() || found.files() == CopyState.UNKNOWN) {
       return found;
     }
     movedVolumes.forget(volumesDir, name); // the volume has come back, or starts afresh
-    if (!found.validId().isEmpty() && found.filledWhileIdle() == sealed) {
+    if (!found.validId().isEmpty() && found.filledWhileIdle() == filledWhileIdle) {
       return found;
     }
     String diskId = found.diskId();
@@ -216,9 +216,9 @@ public final class VolumeFiles implements VolumeDisk {
     String id = found.validId().isEmpty() ? diskId + "-" + randomId() : found.id();
     AtomicFile.replace(
         volumesDir.resolve(name).resolve(MARKER_FILE),
-        StoredJson.MAPPER.writeValueAsBytes(new Mark(id, inode(data), sealed)),
+        StoredJson.MAPPER.writeValueAsBytes(new Mark(id, inode(data), filledWhileIdle)),
         AtomicFile.PRIVATE);
-    return new FoundVolume(true, found.files(), id, true, sealed, diskId);
+    return new FoundVolume(true, found.files(), id, true, filledWhileIdle, diskId);
   }
 
   private static String randomId() {
@@ -253,7 +253,7 @@ public final class VolumeFiles implements VolumeDisk {
   @Override
   public Optional<String> movedTo(String name) throws IOException {
     Path volumesDir = volumesDirectory().orElse(null);
-    return volumesDir == null ? Optional.empty() : movedVolumes.destination(volumesDir, name);
+    return volumesDir == null ? Optional.empty() : movedVolumes.destinationHost(volumesDir, name);
   }
 
   @Override

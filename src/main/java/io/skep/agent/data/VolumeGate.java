@@ -332,7 +332,7 @@ public final class VolumeGate {
   private List<VolumeWriter> writers(List<User> users) {
     return users.stream()
         .filter(User::writable)
-        .flatMap(user -> engine.volumes().writer(user.container()).stream())
+        .flatMap(user -> engine.volumes().describeWriter(user.container()).stream())
         .map(this::withImageDefaults)
         .toList();
   }

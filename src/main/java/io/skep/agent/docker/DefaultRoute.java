@@ -45,7 +45,7 @@ record DefaultRoute(Kind kind, int priority) {
    * Lowers a {@link #gatewayPriority} if that changes no route. The engine's DNS server tries
    * networks in order of priority, and should try the gateway network last.
    */
-  static int lowerIfSameRoute(int priority, List<DefaultRoute> routes) {
+  static int lowerIfRoutesUnchanged(int priority, List<DefaultRoute> routes) {
     return priority == 0 && maxPriority(routes, Kind.OWN_GATEWAY).isEmpty() ? -1 : priority;
   }
 

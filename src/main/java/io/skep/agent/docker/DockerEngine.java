@@ -61,14 +61,14 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   private final EngineApi api;
   private final VolumeStore volumes;
   private final boolean local; // whether the engine runs on this host
-  private final List<GenericResource> resources;
+  private final List<GenericResource> genericResources;
   private final ManagedNetworks managedNetworks; // the engine networks that Skep creates
   private final ContainerNetworking networking;
   private final GatewayEndpoints gateways; // containers' endpoints in docker_gwbridge
   private final NetworkedContainers networkedContainers;
   private final ExitCauseDetector exitCauseDetector;
   private final UsageReader usage;
-  private final DockerExchange exchange; // exports and imports images
+  private final DockerExchange imageExchange; // exports and imports images
   private final HostRoutes routes = new HostRoutes();
 
   /** User namespace and SELinux settings. Cached until an engine restart ends the event stream. */
@@ -80,13 +80,13 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   }
 
   /** Creates a client. Non-empty {@code resources} replace the engine's generic resources. */
-  public DockerEngine(URI address, List<GenericResource> resources) {
-    this.resources = List.copyOf(resources);
+  public DockerEngine(URI address, List<GenericResource> genericResources) {
+    this.genericResources = List.copyOf(genericResources);
     this.local = "unix".equals(address.getScheme());
     api = new EngineApi(address);
     volumes = new DockerVolumes(api, address);
     usage = new UsageReader(api, local);
-    exchange = new DockerExchange(new EngineImageRoutes(api), local);
+    imageExchange = new DockerExchange(new EngineImageRoutes(api), local);
     exitCauseDetector = new ExitCauseDetector(api);
     EngineNetworks engineNetworks = new EngineNetworks(api);
     managedNetworks =
@@ -101,7 +101,8 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
   @Override
   public NodeDescription describe() {
     NodeDescription node =
-        NodeReader.read(api.get("/info", QueryString.NONE), getListOrEmpty("/plugins"), resources);
+        NodeReader.read(
+            api.get("/info", QueryString.NONE), getListOrEmpty("/plugins"), genericResources);
     return local ? node.withRoutes(routes.read(() -> getListOrEmpty("/networks"))) : node;
   }
 
@@ -214,24 +215,24 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Optional<ImageExchange> imageExchange() {
-    return Optional.of(exchange);
+    return Optional.of(imageExchange);
   }
 
   @Override
   public String runnableImage(String image) {
-    return exchange.runnableName(image);
+    return imageExchange.runnableName(image);
   }
 
   @Override
   public boolean hasImage(String image) { // pinned: deployed by ID, as no registry has it
     return PinnedImage.of(image)
-        .map(exchange::hasPinnedTag)
+        .map(imageExchange::hasPinnedTag)
         .orElseGet(() -> new RegistryImages(api).has(image));
   }
 
   @Override
   public String create(ContainerRequest request) {
-    api.requireListening();
+    api.requireNotStopping();
     boolean needsNoSwarmNetwork =
         request.nodeNetworks().isEmpty()
             && request.overlays().isEmpty()
@@ -277,7 +278,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public boolean forwardsIpv6ForSwarm() {
-    return managedNetworks.withLock(managedNetworks::forwardsForSwarm);
+    return managedNetworks.withLock(managedNetworks::forwardsIpv6ForSwarm);
   }
 
   @Override
@@ -345,14 +346,14 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
 
   @Override
   public Optional<String> reuse(String previous, String name) {
-    api.requireListening();
+    api.requireNotStopping();
     // The result names an outdated setting that prevents reusing the previous container.
     return managedNetworks.withLock(() -> new ContainerSwap(api, this).swap(previous, name));
   }
 
   @Override
   public void start(String container) {
-    api.requireListening();
+    api.requireNotStopping();
     api.post(path(container, "/start"), QueryString.NONE, null);
   }
 
@@ -377,7 +378,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       try {
         return exitCauseDetector.detect(container);
       } catch (EngineException e) {
-        api.requireListening();
+        api.requireNotStopping();
         if (lastAttempt) {
           throw EngineException.refused(e.message());
         }
@@ -450,7 +451,7 @@ public final class DockerEngine implements Engine, NetworkEngine, Closeable {
       throw api.connectionFailed(e);
     } finally {
       confinement = null;
-      exchange.invalidateStore();
+      imageExchange.forgetImageStore();
       routeWatcher.interrupt();
     }
     throw EngineException.unavailable("engine: the events end");

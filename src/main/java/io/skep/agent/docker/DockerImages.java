@@ -37,7 +37,7 @@ record DockerImages(EngineApi api, boolean isOnThisHost) implements ImageStore {
 
   @Override
   public Optional<LocalImage> find(String reference) {
-    return api.find("/images/" + reference + "/json").map(DockerImages::read);
+    return api.find("/images/" + reference + "/json").map(DockerImages::parseImage);
   }
 
   @Override
@@ -54,7 +54,7 @@ record DockerImages(EngineApi api, boolean isOnThisHost) implements ImageStore {
   }
 
   /** Parses an inspected image. With containerd, {@code RepoTags} may contain digest references. */
-  private static LocalImage read(JsonNode image) {
+  private static LocalImage parseImage(JsonNode image) {
     List<String> names =
         Stream.of("RepoTags", "RepoDigests")
             .flatMap(key -> image.path(key).valueStream())

@@ -117,13 +117,13 @@ record DockerVolumes(EngineApi api, URI address) implements VolumeStore {
   }
 
   /** Whether the mount uses the volume, by name or as a bind mount of the volume's directory. */
-  private static boolean usesVolume(JsonNode mount, String name, String volumesDir) {
-    return mount.path("Name").asText().equals(name)
-        || (mount.path("Source").asText() + "/").startsWith(volumesDir + name + "/");
+  private static boolean usesVolume(JsonNode mount, String volume, String volumesDir) {
+    return mount.path("Name").asText().equals(volume)
+        || (mount.path("Source").asText() + "/").startsWith(volumesDir + volume + "/");
   }
 
   @Override
-  public Optional<VolumeWriter> writer(String container) {
+  public Optional<VolumeWriter> describeWriter(String container) {
     return api.find("/containers/" + container + "/json")
         .map(it -> ContainerConfigs.writer(container, it.path("Config")));
   }

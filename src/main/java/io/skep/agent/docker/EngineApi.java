@@ -233,7 +233,7 @@ final class EngineApi implements Closeable {
    * Throws if the engine is shutting down. Such an engine would still begin to start a container
    * and leave its file system mounted, so that the container could never be removed.
    */
-  void requireListening() {
+  void requireNotStopping() {
     if (!isListening()) {
       throw EngineException.unavailable("the engine is stopping or has stopped");
     }

@@ -94,7 +94,7 @@ final class GatewayEndpoints {
         int priority = each.getValue().path("GwPriority").asInt();
         Optional<JsonNode> network = findNetwork(all, each.getKey());
         network.ifPresent(it -> routes.add(new DefaultRoute(OverlayJson.routeKind(it), priority)));
-        network.map(EngineNetworks::swarmId).ifPresent(managedNetworks::clearPruneProtection);
+        network.map(EngineNetworks::swarmId).ifPresent(managedNetworks::endReservation);
         usesOverlay |= network.filter(OverlayJson::isOverlay).isPresent();
       }
     }
@@ -107,7 +107,8 @@ final class GatewayEndpoints {
           ensureNetworkFor(container.path("Name").asText().replaceFirst("^/", "")),
           id,
           endpoint(
-              STANDALONE_INTERFACE, DefaultRoute.lowerIfSameRoute(priority.getAsInt(), routes)));
+              STANDALONE_INTERFACE,
+              DefaultRoute.lowerIfRoutesUnchanged(priority.getAsInt(), routes)));
     } else if (priority.isEmpty() && !gatewayName.isEmpty() && !isTask) {
       networks.disconnect(gatewayName, id);
     }

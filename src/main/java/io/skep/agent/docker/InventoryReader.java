@@ -31,9 +31,9 @@ record InventoryReader(EngineApi api, boolean local) {
   Inventory read(InventoryQuery query, NodeId node) {
     List<FoundContainer> containers = new ArrayList<>();
     Set<String> publishedPorts = new HashSet<>();
-    List<JsonNode> all =
+    List<JsonNode> listedContainers =
         api.get("/containers/json", QueryString.of("all", 1)).valueStream().toList();
-    for (JsonNode listed : all) {
+    for (JsonNode listed : listedContainers) {
       FoundContainer container = container(listed, listed);
       container.ports().forEach(port -> publishedPorts.add(port.port()));
       boolean isTask = listed.path("Labels").path(TaskLabels.NODE_ID).asText().equals(node.value());
@@ -68,7 +68,8 @@ record InventoryReader(EngineApi api, boolean local) {
                         ? isSubnetInUse(it)
                         : new EngineNetworks(api).findByName(it).isPresent())
             .toList(),
-        new DependentsReader(api, all).read(query.networks(), takenOver), // their dependents
+        new DependentsReader(api, listedContainers)
+            .read(query.networks(), takenOver), // their dependents
         new WrittenFilesReader(api).read(takenOver)); // files outside volumes (docker diff)
   }
 

@@ -140,7 +140,7 @@ final class ManagedNetworks {
   }
 
   /** Ends a reservation, because the container that has joined the network now keeps it in use. */
-  void clearPruneProtection(String id) {
+  void endReservation(String id) {
     reservedAtNanos.remove(id);
   }
 
@@ -156,7 +156,7 @@ final class ManagedNetworks {
   }
 
   /** Whether the engine turns on IPv6 forwarding at start only because of a swarm network. */
-  boolean forwardsForSwarm() {
+  boolean forwardsIpv6ForSwarm() {
     return !networks.withLabel(TaskLabels.NETWORK_FORWARDING_OFF).isEmpty();
   }
 
@@ -188,7 +188,7 @@ final class ManagedNetworks {
     try {
       networks.create(subnets.withSubnet(body));
     } catch (EngineException e) {
-      if (e.kind() != Kind.CONFLICT || !removeLeftover(EngineNetworks.name(body))) {
+      if (e.kind() != Kind.CONFLICT || !removeStaleSwarmNetwork(EngineNetworks.name(body))) {
         throw e;
       }
       networks.create(body);
@@ -196,7 +196,7 @@ final class ManagedNetworks {
     return body;
   }
 
-  private boolean removeLeftover(String name) {
+  private boolean removeStaleSwarmNetwork(String name) {
     return networks.withLabel(TaskLabels.NETWORK_ID).stream()
         .filter(each -> EngineNetworks.name(each).equals(name))
         .findFirst()

@@ -107,7 +107,7 @@ final class NetworkedContainerReader {
    */
   Optional<NetworkedContainer> read(JsonNode json, Details details) {
     JsonNode labels = json.path("Labels");
-    String resolver = NodeResolver.addressOf(labels, details.dns(), legacyResolvers);
+    String resolver = NodeResolver.skepServerIn(labels, details.dns(), legacyResolvers);
     // A restarting container is listed without addresses, but may already have a new PID.
     boolean restarting = json.path("State").asText().equals("restarting");
     if (details.pid() == 0 || restarting || (resolver.isEmpty() && !isInSwarmNetwork(json))) {

@@ -28,7 +28,7 @@ public final class ContainerLogs implements TaskLogs {
   @Override
   public AutoCloseable open(TaskId task, LogOptions options, Sink sink) {
     CompletableFuture<Void> reader =
-        calls.runWithoutLimits(
+        calls.runWithoutTimeout(
             () -> {
               sink.end(tryToRead(task, options, sink));
               return null;

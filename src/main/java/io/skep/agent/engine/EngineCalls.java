@@ -17,14 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class EngineCalls implements AutoCloseable {
   private final Semaphore permits;
-  private final Semaphore longPermits;
+  private final Semaphore slowPermits;
   private final ScheduledThreadPoolExecutor timeoutScheduler;
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  public EngineCalls(int maxCalls, int maxLongCalls) {
+  public EngineCalls(int maxCalls, int maxSlowCalls) {
     permits = new Semaphore(maxCalls, true);
-    longPermits = new Semaphore(maxLongCalls, true);
+    slowPermits = new Semaphore(maxSlowCalls, true);
     timeoutScheduler =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("engine-deadlines").factory());
@@ -36,16 +36,16 @@ public final class EngineCalls implements AutoCloseable {
    * {@link EngineException} (unavailable). Cancelling the future interrupts the call.
    */
   public <T> CompletableFuture<T> run(Duration timeout, Callable<T> call) {
-    return runWithoutLimits(() -> callWithPermit(permits, timeout, call));
+    return runWithoutTimeout(() -> callWithPermit(permits, timeout, call));
   }
 
   /** Runs a call that may take long but costs the engine little, such as a pull or a stop. */
   public <T> CompletableFuture<T> runSlowCall(Duration timeout, Callable<T> call) {
-    return runWithoutLimits(() -> callWithPermit(longPermits, timeout, call));
+    return runWithoutTimeout(() -> callWithPermit(slowPermits, timeout, call));
   }
 
   /** Runs work, such as a stream, with no permit or timeout. Cancelling interrupts it. */
-  public <T> CompletableFuture<T> runWithoutLimits(Callable<T> work) {
+  public <T> CompletableFuture<T> runWithoutTimeout(Callable<T> work) {
     Call<T> call = new Call<>(work);
     if (closed) {
       call.cancel(false);

@@ -23,7 +23,7 @@ public final class NodeResolver {
     ObjectNode hostConfig = container.withObjectProperty("HostConfig");
     List<String> requestedServers =
         hostConfig.path("Dns").valueStream().map(JsonNode::asText).toList();
-    if (!addressOf(labels, requestedServers, Set.of()).isEmpty()) {
+    if (!skepServerIn(labels, requestedServers, Set.of()).isEmpty()) {
       requestedServers = userServers(labels); // The settings were copied from another container.
     }
     List<String> servers = EngineOverlay.nameServers(overlays, hasOtherNetworks, requestedServers);
@@ -58,7 +58,8 @@ public final class NodeResolver {
    * Returns the address of this node's DNS server among a container's name servers ({@code dns});
    * empty for none. Containers created by Skep 0.2.0 have no label that states the address.
    */
-  public static String addressOf(JsonNode labels, List<String> dns, Set<String> legacyAddresses) {
+  public static String skepServerIn(
+      JsonNode labels, List<String> dns, Set<String> legacyAddresses) {
     String first = dns.isEmpty() ? "" : dns.getFirst();
     boolean isLegacy =
         dns.size() == 1

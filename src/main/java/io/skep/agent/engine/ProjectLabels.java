@@ -24,7 +24,8 @@ public final class ProjectLabels {
   static Map<String, String> ofContainer(AssignedTask task) {
     String project = project(task).orElse(null);
     String key =
-        ComposeService.key(task.serviceName(), task.serviceLabels(), task.spec()).orElse(null);
+        ComposeService.keyInFile(task.serviceName(), task.serviceLabels(), task.spec())
+            .orElse(null);
     if (project == null || key == null || OneOffNames.isOneOff(task.serviceId())) {
       return Map.of();
     }

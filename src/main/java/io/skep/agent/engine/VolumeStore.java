@@ -27,7 +27,7 @@ public interface VolumeStore {
   Map<String, List<VolumeSurvey.User>> users(List<String> names);
 
   /** Describes the named container as a writer of volumes; empty if it is gone. */
-  Optional<VolumeWriter> writer(String container);
+  Optional<VolumeWriter> describeWriter(String container);
 
   /** Fills in the image's default entrypoint and command, if the engine has the image. */
   default Program withImageDefaults(Program program) {

@@ -69,16 +69,16 @@ public final class ContainerProcesses {
     long now = System.nanoTime();
     boolean isScanDue = now - lastScanNanos >= SCAN_INTERVAL_NANOS;
     // Scan for containers whose process has just gone, and periodically for those that had ended.
-    Map<K, ContainerProcess> missing = new HashMap<>(previous);
-    missing.values().removeIf(process -> process.isRunning() ? !isGone(process) : !isScanDue);
-    if (missing.isEmpty()) {
+    Map<K, ContainerProcess> toScan = new HashMap<>(previous);
+    toScan.values().removeIf(process -> process.isRunning() ? !isGone(process) : !isScanDue);
+    if (toScan.isEmpty()) {
       return previous;
     }
     lastScanNanos = now;
     Map<K, ContainerProcess> updated = new HashMap<>(previous);
     try {
-      Map<String, ContainerProcess> found = scan(missing.values());
-      missing.forEach(
+      Map<String, ContainerProcess> found = scan(toScan.values());
+      toScan.forEach(
           (key, process) ->
               updated.put(key, found.getOrDefault(process.container(), process.asEnded())));
     } catch (IOException | UncheckedIOException e) {

@@ -85,9 +85,10 @@ record CleanupRound(
   /** Removes images as the rule demands, and returns a summary of why the others remain. */
   private String removeImages(Set<String> inUse, long requiredBytes)
       throws IOException, InterruptedException {
-    Map<String, String> parents = store.parents();
-    List<Candidate> remaining = candidates(Set.copyOf(parents.values()), inUse);
-    int untrackedCount = Math.max(0, parents.size() - remaining.size()); // not in the ledger
+    Map<String, String> parentByImageId = store.parents();
+    List<Candidate> remaining = candidates(Set.copyOf(parentByImageId.values()), inUse);
+    int untrackedCount =
+        Math.max(0, parentByImageId.size() - remaining.size()); // not in the ledger
     Set<String> needed =
         new HashSet<>(
             swarm.neededImageIds(
@@ -98,7 +99,8 @@ record CleanupRound(
                 settings.keepPerService()));
     String refusal = "";
     Candidate next;
-    while ((next = settings.rule().next(disk.get(), requiredBytes, remaining, needed).orElse(null))
+    while ((next =
+            settings.rule().nextToRemove(disk.get(), requiredBytes, remaining, needed).orElse(null))
         != null) {
       try {
         if (!remove(next)) {
@@ -144,7 +146,7 @@ record CleanupRound(
     images.removalGate().beginRemoval(image);
     try {
       if (!swarm.neededImageIds(List.of(image), settings.keepPerService()).isEmpty()
-          || !images.removalGate().claim()
+          || !images.removalGate().claimUnlessRequested()
           || !store.find(image.id()).equals(Optional.of(image))
           || images.pulledImages().get(image.id()).isEmpty()) {
         return false;

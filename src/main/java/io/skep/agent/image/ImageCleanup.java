@@ -57,8 +57,8 @@ public final class ImageCleanup implements AutoCloseable {
     this.clock = clock;
     images.setImageAddedListener(wakeUp::release);
     images.setReclaimer(this::freeSpace); // called when an image does not fit on the disk
-    var _ = calls.runWithoutLimits(this::watchImageEvents);
-    var _ = calls.runWithoutLimits(this::runRounds);
+    var _ = calls.runWithoutTimeout(this::watchImageEvents);
+    var _ = calls.runWithoutTimeout(this::runRounds);
   }
 
   /** Returns why the last round failed or left the disk full, for {@code skep health}. */

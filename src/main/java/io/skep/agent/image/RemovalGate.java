@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Prevents a race between removing an image and starting a task that uses it.
  *
  * <p>A removal calls {@link #beginRemoval}, asks the leader whether the image is needed, and then
- * calls {@link #claim}. A task that arrived before the first step is known to the leader. A task
- * that arrives before the claim makes the claim fail. A later task waits for the removal, and then
- * pulls the image again. Thread-safe, for one removal at a time.
+ * calls {@link #claimUnlessRequested}. A task that arrived before the first step is known to the
+ * leader. A task that arrives before the claim makes the claim fail. A later task waits for the
+ * removal, and then pulls the image again. Thread-safe, for one removal at a time.
  */
 final class RemovalGate {
   private @Nullable LocalImage candidate;
@@ -24,7 +24,7 @@ final class RemovalGate {
   }
 
   /** Claims the image for removal; false if a task has requested it since the removal began. */
-  synchronized boolean claim() {
+  synchronized boolean claimUnlessRequested() {
     claimed = !useRequested;
     claimCount += claimed ? 1 : 0;
     return claimed;

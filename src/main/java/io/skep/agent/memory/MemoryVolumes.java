@@ -75,7 +75,7 @@ final class MemoryVolumes implements VolumeStore {
   }
 
   @Override
-  public Optional<VolumeWriter> writer(String container) {
+  public Optional<VolumeWriter> describeWriter(String container) {
     return engine.writer(container);
   }
 }

@@ -175,7 +175,7 @@ final class Arrivals {
       Staging staging, Staging.State state, String name, AdoptVolumes order) throws IOException {
     HostVolumes host = staging.host();
     if (Files.notExists(staging.copyDirectory(name))) {
-      Arrival arrival = ledger.arrivals().get(name);
+      Arrival arrival = ledger.latestArrivals().get(name);
       if (arrival == null || !arrival.move().equals(order.move())) {
         throw new StepRefusedException(NO_COPY_MESSAGE + " of the volume " + name);
       }
@@ -213,7 +213,7 @@ final class Arrivals {
       return result.get().setAside();
     }
     Map<String, String> backups = new TreeMap<>();
-    for (Map.Entry<String, Arrival> each : ledger.arrivals().entrySet()) {
+    for (Map.Entry<String, Arrival> each : ledger.latestArrivals().entrySet()) {
       String name = each.getKey();
       if (each.getValue().move().equals(order.move())) {
         if (each.getValue().version() > order.version()) {

@@ -62,10 +62,10 @@ final class Departures {
     }
     try {
       requireNoWriterInFinalPass(host, cargo);
-      Map<String, String> ids = ids(host, cargo);
+      Map<String, String> ids = volumeIds(host, cargo);
       sendTrees(host, cargo, link, state, ids);
       requireNoWriterInFinalPass(host, cargo);
-      if (!ids.equals(ids(host, cargo))) {
+      if (!ids.equals(volumeIds(host, cargo))) {
         throw new IOException("a volume was removed or made during the copy");
       }
       // Tell the receiver that the checks have passed, and await its confirmation.
@@ -90,7 +90,7 @@ final class Departures {
   }
 
   /** Returns the ID of each volume that exists; an empty string for a volume without an ID. */
-  private Map<String, String> ids(HostVolumes host, VolumeCargo cargo) throws IOException {
+  private Map<String, String> volumeIds(HostVolumes host, VolumeCargo cargo) throws IOException {
     Map<String, String> ids = new TreeMap<>();
     for (String name : cargo.volumes()) {
       if (host.find(name).isPresent()) {

@@ -257,10 +257,10 @@ final class HostVolumes {
   private void ensureDataDirectory(String name) throws IOException {
     if (!hasDirectory(name)) {
       Path created = Files.createDirectory(dataDirectory(name));
-      Confinement ids = confinement();
-      if (ids.users().toHostId(0) != 0) { // the engine remaps root (userns-remap)
-        Files.setAttribute(created, "unix:uid", ids.users().toHostId(0));
-        Files.setAttribute(created, "unix:gid", ids.groups().toHostId(0));
+      Confinement confinement = confinement();
+      if (confinement.users().toHostId(0) != 0) { // the engine remaps root (userns-remap)
+        Files.setAttribute(created, "unix:uid", confinement.users().toHostId(0));
+        Files.setAttribute(created, "unix:gid", confinement.groups().toHostId(0));
       }
     }
   }

@@ -51,7 +51,7 @@ final class MoveLedger {
     update(content -> put(content.ends(), move, end));
   }
 
-  Map<String, Arrival> arrivals() throws IOException {
+  Map<String, Arrival> latestArrivals() throws IOException {
     return read().arrivals();
   }
 
@@ -60,7 +60,7 @@ final class MoveLedger {
   }
 
   boolean hasArrivedAfter(String volume, long version) throws IOException {
-    Arrival arrival = arrivals().get(volume);
+    Arrival arrival = latestArrivals().get(volume);
     return arrival != null && arrival.version() > version;
   }
 

@@ -52,7 +52,7 @@ record Staging(HostVolumes host, String moveId) {
     return "skep-incoming-" + moveId;
   }
 
-  private Path folder() {
+  private Path directory() {
     return host.volumesRoot().resolve(volumeName()).resolve("staged");
   }
 
@@ -61,16 +61,16 @@ record Staging(HostVolumes host, String moveId) {
         volumeName(),
         UNMOUNTABLE_OPTIONS,
         Map.of(HostVolumes.MOVE_LABEL, moveId, HostVolumes.KIND_LABEL, "incoming"));
-    if (!Files.isDirectory(folder())) {
+    if (!Files.isDirectory(directory())) {
       Files.createDirectory(
-          folder(),
+          directory(),
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
   }
 
   /** The directory of a volume's staged copy; gone once the copy is the real volume. */
   Path copyDirectory(String volume) {
-    return folder().resolve("copies").resolve(volume);
+    return directory().resolve("copies").resolve(volume);
   }
 
   boolean hasFiles(String volume) throws IOException {
@@ -79,13 +79,13 @@ record Staging(HostVolumes host, String moveId) {
 
   /** Holds extra hard links to a copy's files, so that a file renamed on the sender is reused. */
   Path hardLinkDirectory(String volume) {
-    return folder().resolve("pools").resolve(volume);
+    return directory().resolve("pools").resolve(volume);
   }
 
   /** Returns empty before the first pass, and if somebody has removed the staging volume. */
   Optional<State> state() throws IOException {
     try {
-      byte[] stored = Files.readAllBytes(folder().resolve("state.json"));
+      byte[] stored = Files.readAllBytes(directory().resolve("state.json"));
       return Optional.of(StoredJson.MAPPER.readValue(stored, State.class));
     } catch (NoSuchFileException none) {
       return Optional.empty();
@@ -94,17 +94,17 @@ record Staging(HostVolumes host, String moveId) {
 
   void write(State state) throws IOException {
     AtomicFile.replace(
-        folder().resolve("state.json"),
+        directory().resolve("state.json"),
         StoredJson.MAPPER.writeValueAsBytes(state),
         AtomicFile.PRIVATE);
   }
 
   /** Deletes everything. The state goes first, so that a partial copy never counts as complete. */
   void delete() throws IOException {
-    if (Files.deleteIfExists(folder().resolve("state.json"))) {
-      Directories.sync(folder());
+    if (Files.deleteIfExists(directory().resolve("state.json"))) {
+      Directories.sync(directory());
     }
-    Trees.delete(folder());
+    Trees.delete(directory());
     host.removeIfUnused(volumeName());
   }
 }

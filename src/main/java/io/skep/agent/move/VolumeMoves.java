@@ -134,19 +134,21 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
       return switch (question) {
         case SurveyVolumes request -> survey(request); // reports sizes, and what mounts them
         case AdoptVolumes request -> // gives received copies their real names
-            changed(
-                runExclusively(request.move(), request.volumes(), host -> adopt(host, request)));
+            succeeded(
+                runExclusively(
+                    request.move(), request.volumes(), host -> activateCopies(host, request)));
         case SetVolumesAside request -> // renames volumes that have moved away
-            changed(
+            succeeded(
                 runExclusively(request.move(), request.volumes(), host -> setAside(host, request)));
         case DiscardVolumes request -> // cleans up after an aborted move
-            changed(runExclusively(request.move(), request.keep(), host -> discard(host, request)));
+            succeeded(
+                runExclusively(request.move(), request.keep(), host -> discard(host, request)));
         case RemoveCopy request ->
-            changed(
+            succeeded(
                 runExclusively(
                     "copies", List.of(request.volume()), host -> remove(host, request.volume())));
         case RestoreCopy request -> // renames an old copy back to its volume's name
-            changed(
+            succeeded(
                 runExclusively(
                     request.token(),
                     List.of(request.copy(), request.volume()),
@@ -161,7 +163,7 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     }
   }
 
-  private static AgentAnswer changed(Map<String, String> backups) {
+  private static AgentAnswer succeeded(Map<String, String> backups) {
     return new AgentAnswer.VolumesChanged("", backups); // an empty error
   }
 
@@ -178,7 +180,8 @@ public final class VolumeMoves implements Carrier<VolumeCargo> {
     return new AgentAnswer.Surveyed(Surveys.of(host, request));
   }
 
-  private Map<String, String> adopt(HostVolumes host, AdoptVolumes request) throws IOException {
+  private Map<String, String> activateCopies(HostVolumes host, AdoptVolumes request)
+      throws IOException {
     synchronized (renameLock) {
       return arrivals.adopt(host, request);
     }

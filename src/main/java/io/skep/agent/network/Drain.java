@@ -65,7 +65,7 @@ final class Drain {
         && hasOtherReadyTask(state, task);
   }
 
-  static void awaitWithdrawal(Supplier<NetworkState> state, String task, Duration timeout)
+  static void awaitUnhealthyDropped(Supplier<NetworkState> state, String task, Duration timeout)
       throws InterruptedException {
     long begin = System.nanoTime();
     while (isWithdrawing(state.get(), task, Duration.ofNanos(System.nanoTime() - begin), timeout)) {

@@ -109,18 +109,18 @@ final class LeaderlessWatch {
   }
 
   private void probe() throws InterruptedException {
-    NetworkState initial = state.get();
-    Peer selfPeer = initial.nodes().get(selfId);
+    NetworkState initialState = state.get();
+    Peer selfPeer = initialState.nodes().get(selfId);
     if (selfPeer == null) {
       return;
     }
     DeadHostDetector hosts = new DeadHostDetector();
-    boolean small = initial.nodes().size() <= MAX_NODES_FOR_TCP_PROBES;
+    boolean useTcp = initialState.nodes().size() <= MAX_NODES_FOR_TCP_PROBES;
     try (PeerProbes peers =
             new PeerProbes(
-                selfId, new UdpTaskProber(System::nanoTime), node -> small && hosts.isDead(node));
-        ProbeResponder _ = startResponder(selfPeer, initial.port())) {
-      peers.seed(failures); // Tasks that were found ended stay so.
+                selfId, new UdpTaskProber(System::nanoTime), node -> useTcp && hosts.isDead(node));
+        ProbeResponder _ = startResponder(selfPeer, initialState.port())) {
+      peers.addEndedTasks(failures); // Tasks that were found ended stay so.
       do {
         publish(peers.poll(state.get(), processes));
       } while (!awaitSession(true, PeerProbes.INTERVAL));

@@ -99,8 +99,8 @@ final class NetworkReconcileLoop {
     this.reconciler = reconciler;
   }
 
-  synchronized void setListener(Consumer<AppliedState> next) {
-    listener = next;
+  synchronized void setListener(Consumer<AppliedState> newListener) {
+    listener = newListener;
   }
 
   /** Applies an update from the managers, and returns the IDs of the networks that it removes. */
@@ -270,13 +270,13 @@ final class NetworkReconcileLoop {
 
   private void finishRound(
       long round, NetworkState snapshot, List<String> repairs, Duration elapsed) {
-    Consumer<AppliedState> notify;
+    Consumer<AppliedState> currentListener;
     boolean newVersion;
     Duration idleTime;
     synchronized (this) {
       failureMessage = "";
       finishedRound = round;
-      notify = listener;
+      currentListener = listener;
       newVersion = snapshot.version() != reportedVersion;
       reportedVersion = snapshot.version();
       lastActivityNanos = repairs.isEmpty() ? lastActivityNanos : System.nanoTime();
@@ -284,7 +284,7 @@ final class NetworkReconcileLoop {
       notifyAll();
     }
     if (newVersion || !repairs.isEmpty()) {
-      notify.accept(new AppliedState(snapshot.version(), repairs));
+      currentListener.accept(new AppliedState(snapshot.version(), repairs));
     }
     Duration interval = reconciler.isMonitoring() ? monitoredInterval(idleTime) : POLL_INTERVAL;
     coolDown(cooldownAfter(elapsed));

@@ -187,7 +187,7 @@ public final class NodeNetworks implements ContainerNetworks {
   @Override
   public void awaitFailover(String task, Duration timeout) {
     try {
-      Drain.awaitWithdrawal(loop::state, task, timeout);
+      Drain.awaitUnhealthyDropped(loop::state, task, timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EngineException.unavailable(
@@ -261,7 +261,7 @@ public final class NodeNetworks implements ContainerNetworks {
 
   private final class NodeReconciler implements NetworkReconcileLoop.Reconciler {
     @Override
-    public List<String> reconcile(NetworkState desired, boolean detectChanges)
+    public List<String> reconcile(NetworkState desired, boolean readKernel)
         throws InterruptedException, IOException {
       if (!desired.nodes().containsKey(self.value())) {
         return List.of();
@@ -276,7 +276,7 @@ public final class NodeNetworks implements ContainerNetworks {
         var _ = host.reconcile(latest, failures, containers.cached(), false);
       }
       Optional<EngineException> engineError = LocalContainers.error(listing);
-      List<String> repairs = host.reconcile(latest, failures, containers.cached(), detectChanges);
+      List<String> repairs = host.reconcile(latest, failures, containers.cached(), readKernel);
       if (!repairs.isEmpty()) {
         LOG.warn("repaired network settings that somebody had changed: {}", repairs);
         repairCount.addAndGet(repairs.size());

@@ -27,7 +27,7 @@ final class PortHolder implements Closeable {
   private final Set<String> inChild = new HashSet<>();
   private @Nullable Process child;
 
-  boolean hasHelperProcessDied() {
+  boolean hasChildDied() {
     return child != null && !child.isAlive();
   }
 
@@ -38,7 +38,7 @@ final class PortHolder implements Closeable {
       closeInProcess.forEach(inProcess::remove);
     }
     List<String> closeInChild = inChild.stream().filter(name -> !names.contains(name)).toList();
-    if (hasHelperProcessDied() || closeInChild.size() == inChild.size()) {
+    if (hasChildDied() || closeInChild.size() == inChild.size()) {
       stopChild();
     } else if (!closeInChild.isEmpty()) {
       sendToChild(closeCommands(closeInChild));

@@ -22,7 +22,7 @@ import java.util.Map;
  * a child process.
  */
 final class PortSockets implements Closeable {
-  private final Map<String, NetworkChannel> held = new HashMap<>();
+  private final Map<String, NetworkChannel> reserved = new HashMap<>();
 
   /** Whether file descriptors have run out, so that further ports are tested but not reserved. */
   private boolean outOfFds;
@@ -59,23 +59,23 @@ final class PortSockets implements Closeable {
       if (outOfFds) {
         socket.close();
       } else {
-        held.put(name, socket);
+        reserved.put(name, socket);
       }
       return true;
     } catch (BindException e) {
       return false;
     } catch (IOException e) {
-      if (outOfFds || held.isEmpty()) {
+      if (outOfFds || reserved.isEmpty()) {
         throw e;
       }
-      release(held.keySet().iterator().next()); // frees a descriptor for tests
+      release(reserved.keySet().iterator().next()); // frees a descriptor for tests
       outOfFds = true;
       return open(name, reuseAddress);
     }
   }
 
   private boolean release(String name) throws IOException {
-    NetworkChannel socket = held.remove(name);
+    NetworkChannel socket = reserved.remove(name);
     if (socket != null) {
       socket.close();
       outOfFds = false;
@@ -110,9 +110,9 @@ final class PortSockets implements Closeable {
 
   @Override
   public void close() throws IOException {
-    for (NetworkChannel socket : held.values()) {
+    for (NetworkChannel socket : reserved.values()) {
       socket.close();
     }
-    held.clear();
+    reserved.clear();
   }
 }

@@ -59,10 +59,10 @@ final class PublishedPorts implements Closeable {
   @SuppressWarnings("ReferenceEquality") // An equal copy only causes needless work.
   void reserve(Set<PublishedPort> ports) throws IOException {
     if (ports != desired) {
-      addressLimited = ports.stream().anyMatch(PublishedPorts::isLimited);
+      addressLimited = ports.stream().anyMatch(PublishedPorts::isAddressLimited);
     }
     List<InetAddress> addresses = addressLimited ? readHostAddresses() : List.of();
-    if (ports != desired || !addresses.equals(hostAddresses) || holder.hasHelperProcessDied()) {
+    if (ports != desired || !addresses.equals(hostAddresses) || holder.hasChildDied()) {
       Set<Long> previouslyOwned = new HashSet<>();
       desired.stream().filter(this::owns).forEach(port -> previouslyOwned.add(port.number()));
       desired = Set.of(); // If the rest fails, the next call starts over.
@@ -121,7 +121,7 @@ final class PublishedPorts implements Closeable {
     return names;
   }
 
-  private static boolean isLimited(PublishedPort port) {
+  private static boolean isAddressLimited(PublishedPort port) {
     return port.overlapsHostResolver() || !port.scope().equals(PublishScope.ANY);
   }
 

@@ -73,7 +73,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private final LinkSettings settings;
   private final JitteredBackoff backoff;
   private final TimerScheduler<Message> timers;
-  private final KnownManagers known;
+  private final KnownManagers knownManagers;
   private final StandbySessions standby = new StandbySessions();
   private Frame.Pace pace = Frame.Pace.NORMAL;
   private boolean wantsStandby;
@@ -101,7 +101,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     this.timers = timers;
     this.agent = agent;
 
-    this.known = new KnownManagers(self);
+    this.knownManagers = new KnownManagers(self);
     this.calls = calls;
     this.logs = logs;
     this.listener = listener;
@@ -136,7 +136,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(Lead.class, this::onLead)
         .onMessage(Follow.class, follow -> handle(this::follow))
         .onMessage(
-            ManagersKnown.class, it -> updateManagers(it.managers(), known.learn(it.managers())))
+            ManagersKnown.class,
+            it -> updateManagers(it.managers(), knownManagers.learn(it.managers())))
         .onMessage(Open.class, this::onOpen)
         .onMessage(FirstMessage.class, this::onFirstMessage)
         .onMessage(ManagersReceived.class, this::onManagers)
@@ -147,7 +148,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         .onMessage(
             LinkUpdate.TunnelRequested.class,
             it -> handle(() -> listener.onTunnelRequest(it.tunnel())))
-        .onMessage(Discovered.class, it -> handle(() -> known.setDiscovered(it.addresses())))
+        .onMessage(
+            Discovered.class, it -> handle(() -> knownManagers.setDiscovered(it.addresses())))
         // a cell is a gossip group
         .onMessage(
             LinkUpdate.GossipGroupReceived.class,
@@ -182,7 +184,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       listener.onManagers(managers);
       scheduleStandby(false);
     }
-    Optional<String> leader = known.leader();
+    Optional<String> leader = knownManagers.leader();
     if (!isLeader && leader.isPresent() && !leader.get().equals(manager)) {
       // The manager that this node is connected to is not the leader.
       disconnect(leader.get() + " leads");
@@ -200,7 +202,9 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private Behavior<Message> onStandbyManagers(Frame.Managers managers) {
-    return known.namesNewLeader(managers) ? updateManagers(managers, known.learn(managers)) : this;
+    return knownManagers.namesNewLeader(managers)
+        ? updateManagers(managers, knownManagers.learn(managers))
+        : this;
   }
 
   private void onStandbyRequested() {
@@ -217,7 +221,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   /** Opens the standby sessions, but only after registration, which is more urgent. */
   private void openStandbySessions() {
     if (wasRegistered && manager != null) {
-      standby.reconcile(known.managersExcept(manager), this::connect);
+      standby.reconcile(knownManagers.managersExcept(manager), this::connect);
     } else {
       scheduleStandby(false);
     }
@@ -229,14 +233,15 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
     }
     leaderConfirmed = manager != null && manager.equals(message.managers().leader());
     // The referrer is a manager that names another one as the leader.
-    known.setReferrer(leaderConfirmed || message.managers().leader() == null ? null : manager);
+    knownManagers.setReferrer(
+        leaderConfirmed || message.managers().leader() == null ? null : manager);
     if (!leaderConfirmed && !timers.isTimerActive(Timer.NO_LEADER)) {
       timers.startSingleTimer(Timer.NO_LEADER, pace.scale(NO_LEADER_TIMEOUT));
     }
-    if (known.checkDoubtful(message.managers())) {
+    if (knownManagers.checkDoubtful(message.managers())) {
       timers.startSingleTimer(Timer.DOUBTFUL_LEADER, DOUBTFUL_LEADER_DELAY);
     }
-    return updateManagers(message.managers(), known.learnFromSession(message.managers()));
+    return updateManagers(message.managers(), knownManagers.learnFromSession(message.managers()));
   }
 
   private Behavior<Message> onRole(Frame.Role frame) {
@@ -282,8 +287,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private void acceptDoubtfulLeader() {
-    known.acceptDoubtful();
-    Optional<String> leader = known.leader();
+    knownManagers.acceptDoubtful();
+    Optional<String> leader = knownManagers.leader();
     if (!isLeader && leader.isPresent() && !leader.get().equals(manager)) {
       disconnect(leader.get() + " is said to lead");
       scheduleReconnect();
@@ -295,8 +300,8 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
    * because it may be cut off from the others or still be replaying its log.
    */
   private void onNoLeaderTimeout() {
-    if (session != null && !(leaderConfirmed && known.isLeader(manager))) {
-      known.markUnreachable(manager);
+    if (session != null && !(leaderConfirmed && knownManagers.isLeader(manager))) {
+      knownManagers.markUnreachable(manager);
       disconnect("it knows no leader");
       scheduleReconnect();
     }
@@ -319,12 +324,12 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
         Timer.RETRY,
         wasRegistered
             ? backoff.afterLeaderLoss(pace)
-            : backoff.next(known.leader().isPresent() ? Frame.Pace.NORMAL : pace));
+            : backoff.next(knownManagers.leader().isPresent() ? Frame.Pace.NORMAL : pace));
     wasRegistered = false;
   }
 
   private Behavior<Message> connectToNext() {
-    Optional<String> next = known.next();
+    Optional<String> next = knownManagers.next();
     if (isLeader || manager != null || next.isEmpty()) {
       return this;
     }
@@ -400,7 +405,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
       }
       backoff.reset();
       wasRegistered = true;
-      known.discardDoubtful();
+      knownManagers.discardDoubtful();
     }
   }
 
@@ -412,7 +417,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> onFailed(Failed failed) {
     if (failed.attempt() == attempt && manager != null) {
       LOG.debug("cannot reach manager {}: {}", manager, failed.reason());
-      known.markSessionLost();
+      knownManagers.markSessionLost();
       listener.onUnreachable(failed.reason());
       onConnectionLost();
     } else if (standby.finishAttempt(failed.attempt()).isPresent()) {
@@ -424,7 +429,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   private Behavior<Message> onEnded(Ended ended) {
     if (ended.session().equals(session)) {
       session = null;
-      known.markSessionLost();
+      knownManagers.markSessionLost();
       listener.onDisconnected();
       onConnectionLost();
     } else if (standby.remove(ended.session())) {
@@ -434,7 +439,7 @@ public final class AgentLink extends AbstractBehavior<AgentLink.Message> {
   }
 
   private void onConnectionLost() {
-    known.markUnreachable(manager);
+    knownManagers.markUnreachable(manager);
     disconnect("not reached");
     scheduleReconnect();
     backoff.recordFailure();

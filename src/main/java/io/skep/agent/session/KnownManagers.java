@@ -137,15 +137,15 @@ final class KnownManagers {
     if (leader.isPresent()) {
       return leader;
     }
-    String fallback = referrer;
+    String referring = referrer;
     referrer = null;
-    if (fallback != null && !fallback.equals(unreachable)) {
-      return Optional.of(fallback);
+    if (referring != null && !referring.equals(unreachable)) {
+      return Optional.of(referring);
     }
     List<String> others = new ArrayList<>(current.managers());
-    String named = current.leader();
-    if (named != null && !others.contains(named)) {
-      others.add(named);
+    String leaderAddress = current.leader();
+    if (leaderAddress != null && !others.contains(leaderAddress)) {
+      others.add(leaderAddress);
     }
     discovered.stream().filter(each -> !others.contains(each)).forEach(others::add);
     others.remove(ownAddress);

@@ -27,7 +27,7 @@ public final class LastDescription {
   /** Stores a description from the engine, and returns it. */
   public NodeDescription save(NodeDescription description) {
     fallback = Optional.empty();
-    var _ = calls.runWithoutLimits(() -> store.write(description));
+    var _ = calls.runWithoutTimeout(() -> store.write(description));
     return description;
   }
 

@@ -193,7 +193,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
           }
         };
     CompletableFuture<Throwable> stream =
-        calls.runWithoutLimits(
+        calls.runWithoutTimeout(
             () -> {
               engine.watch(watcher);
               return EngineException.unavailable("the engine closed its events");
@@ -257,7 +257,7 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
     var _ =
         described
             .thenCompose(
-                result -> calls.run(settings.callTimeout(), () -> volumes.withDrivers(result)))
+                result -> calls.run(settings.callTimeout(), () -> volumes.withCsiDrivers(result)))
             .thenAccept(withDrivers -> self.tell(new Described(withDrivers)));
     return this;
   }
@@ -299,10 +299,10 @@ public final class EngineMonitor extends AbstractBehavior<EngineMonitor.Command>
     return NodeCondition.Type.ENGINE_UNAVAILABLE.withMessage(message);
   }
 
-  private Behavior<Command> setCondition(@Nullable NodeCondition next, Duration age) {
+  private Behavior<Command> setCondition(@Nullable NodeCondition next, Duration failingFor) {
     if (!Objects.equals(next, condition)) {
       condition = next;
-      agent.tell(new AgentEvent.EngineCondition(Optional.ofNullable(next), age));
+      agent.tell(new AgentEvent.EngineCondition(Optional.ofNullable(next), failingFor));
     }
     return this;
   }

@@ -250,7 +250,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     } else {
       switch (plan()) {
         case TaskPlan.Idle idle -> {}
-        case TaskPlan.EnterState enter -> enter(enter);
+        case TaskPlan.EnterState enter -> enterStates(enter);
         case TaskPlan.Start _, TaskPlan.Inspect _
             when stoppingUnhealthy || record.status().isUnhealthy() ->
             stopUnhealthy();
@@ -309,7 +309,7 @@ final class TaskController extends AbstractBehavior<TaskMessage> {
     return record.task().id();
   }
 
-  private void enter(TaskPlan.EnterState first) {
+  private void enterStates(TaskPlan.EnterState first) {
     Optional<String> invalidReason = TaskValidation.validate(record.task());
     if (invalidReason.isPresent()) {
       persist(List.of(steps.statuses().invalidSpec(invalidReason.get())));

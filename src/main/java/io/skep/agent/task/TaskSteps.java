@@ -120,7 +120,7 @@ public final class TaskSteps {
                     .unavailableReason()
                     .filter(ContainerNetworks.OTHER_DAEMON::equals)
                     .isPresent());
-    var _ = engineCalls.runWithoutLimits(daemons::holdLock); // marks this daemon as live
+    var _ = engineCalls.runWithoutTimeout(daemons::holdLock); // marks this daemon as live
     this.earlierContainers =
         new EarlierContainers(node, engine, engineCalls, settings.callTimeout(), daemons::isLive);
     this.composeContainers = new ProjectContainers(engine);
@@ -137,7 +137,7 @@ public final class TaskSteps {
   }
 
   private static void retryWrites(EngineCalls engineCalls, TaskStore store) {
-    var _ = engineCalls.runWithoutLimits(store.files()::retryWrites);
+    var _ = engineCalls.runWithoutTimeout(store.files()::retryWrites);
   }
 
   TaskStatuses statuses() {
@@ -166,7 +166,7 @@ public final class TaskSteps {
         () -> {
           Inventory found = engine.inventory(query, node);
           return new AgentAnswer.Found(
-              expectedVolumes.files().movedVolumes().withoutMovedAway(found));
+              expectedVolumes.files().movedVolumes().dropMovedVolumes(found));
         });
   }
 
@@ -200,12 +200,12 @@ public final class TaskSteps {
     if (reports.stream().anyMatch(report -> report.status().state() == TaskState.FAILED)) {
       failedOutputs.capture(stored.task(), stored.status());
     }
-    return engineCalls.runWithoutLimits(() -> new Persisted(reports, store.write(stored)));
+    return engineCalls.runWithoutTimeout(() -> new Persisted(reports, store.write(stored)));
   }
 
   /** Reads all tasks from the store, and deletes in-memory files of tasks that are not there. */
   public CompletableFuture<TaskStore.Contents> load() {
-    return engineCalls.runWithoutLimits(
+    return engineCalls.runWithoutTimeout(
         () -> {
           TaskStore.Contents contents = store.readAll();
           List<String> unreadable = new ArrayList<>(contents.unreadable());
@@ -245,7 +245,7 @@ public final class TaskSteps {
   /** Writes the secrets and configs of a container again, after the host has restarted. */
   CompletableFuture<List<Mount>> restorePayloads(AssignedTask task) {
     return engineCalls
-        .runWithoutLimits(() -> work.restorePayloads(task))
+        .runWithoutTimeout(() -> work.restorePayloads(task))
         .whenComplete(
             (files, error) -> {
               if (error != null) {
@@ -255,12 +255,12 @@ public final class TaskSteps {
   }
 
   CompletableFuture<Optional<StoredTask>> reload(TaskId task) {
-    return engineCalls.runWithoutLimits(() -> store.read(task));
+    return engineCalls.runWithoutTimeout(() -> store.read(task));
   }
 
   /** Pulls the image if needed. Cancelling does not stop the pull, which other tasks may share. */
   CompletableFuture<TaskMessage> pull(AssignedTask task) {
-    Optional<PinnedImage> pinned = PinnedImage.in(task.spec());
+    Optional<PinnedImage> pinned = PinnedImage.ofTask(task.spec());
     if (pinned.isPresent()) {
       return awaitedImages.await(pinned.get()).thenApply(Pulled::new);
     }
@@ -269,7 +269,7 @@ public final class TaskSteps {
             settings.callTimeout(),
             () -> {
               new TaskImage(engine, task)
-                  .tagToPull()
+                  .extraTagToPull()
                   .ifPresent(tag -> images.pullInBackground(task, tag));
               return work.needsPull(task);
             })

@@ -74,7 +74,7 @@ public final class NodeTransfers implements AutoCloseable {
     TransferEnd end = transfers.getOrDefault(id, new TransferEnd(request));
     return end.ended()
         .completeOnTimeout(false, RESPONSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(_ -> end.state());
+        .thenApply(_ -> end.progress());
   }
 
   public synchronized AgentAnswer cancel(AgentQuestion.CancelTransfer request) {

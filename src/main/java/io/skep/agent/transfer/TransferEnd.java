@@ -112,24 +112,24 @@ final class TransferEnd implements Link {
 
   /** May block for as long as the peer does not read. */
   void keepAlive() {
-    EncryptedStreams open = streams;
+    EncryptedStreams currentStreams = streams;
     try {
-      if (open != null) {
-        open.keepAlive();
+      if (currentStreams != null) {
+        currentStreams.keepAlive();
       }
     } catch (IOException e) {
       LOG.debug("the carrier will notice that its link is broken", e);
     }
   }
 
-  AgentAnswer.Transferred state() {
+  AgentAnswer.Transferred progress() {
     boolean finished = ended.isDone();
     Throwable error = finished ? failure.get() : null;
-    EncryptedStreams open = streams;
+    EncryptedStreams currentStreams = streams;
     return new AgentAnswer.Transferred(
         doneBytes,
         totalBytes,
-        open == null ? 0 : open.payloadBytesSent(),
+        currentStreams == null ? 0 : currentStreams.payloadBytesSent(),
         finished,
         error == null ? "" : Objects.requireNonNullElse(error.getMessage(), error.toString()),
         error != null && PeerConnectionException.isCauseOf(error)); // whether it is transient

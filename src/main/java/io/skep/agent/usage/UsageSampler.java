@@ -150,7 +150,7 @@ public final class UsageSampler {
     return Math.floorDiv(time.toEpochMilli(), settings.interval().toMillis());
   }
 
-  public AgentAnswer answer(AgentQuestion.ReadUsage question) {
+  public AgentAnswer usageReport(AgentQuestion.ReadUsage question) {
     return settings.enabled()
         ? history.report(question, clock.millis())
         : new AgentAnswer.Unable("skep.usage.enabled is off there");

@@ -50,7 +50,7 @@ public final class NodeVolumes {
   private static final AgentAnswer OUTDATED = new AgentAnswer.Unable("the question is outdated");
 
   private final VolumeDrivers drivers;
-  private final VolumeUsers users; // finds the containers that mount a volume
+  private final VolumeUsers containers; // finds the containers that mount a volume
   private final InstantSource clock;
   private final DriverDescriptions descriptions;
   private final Map<VolumeId, VolumeState> volumes = new LinkedHashMap<>();
@@ -69,12 +69,12 @@ public final class NodeVolumes {
 
   public NodeVolumes(VolumeDrivers drivers, Engine engine, InstantSource clock) {
     this.drivers = drivers;
-    this.users = new VolumeUsers(engine);
+    this.containers = new VolumeUsers(engine);
     this.clock = clock;
     this.descriptions = new DriverDescriptions(drivers);
   }
 
-  public NodeDescription withDrivers(NodeDescription ofEngine) {
+  public NodeDescription withCsiDrivers(NodeDescription ofEngine) {
     return ofEngine.withDrivers(descriptions.read());
   }
 
@@ -114,9 +114,9 @@ public final class NodeVolumes {
     try (VolumeDriver driver = open(handle, DRIVER_TIMEOUT)) {
       for (TaskId task : request.tasks()) {
         // Readers get a read-only mount only if the access mode allows just one writing node.
-        boolean writes =
+        boolean writable =
             request.writers().contains(task) || !handle.mode().mountsReadersSeparately();
-        mounts.put(task, byWritable.computeIfAbsent(writes, _ -> driver.mount(handle, writes)));
+        mounts.put(task, byWritable.computeIfAbsent(writable, _ -> driver.mount(handle, writable)));
       }
     }
     return mounts;
@@ -137,7 +137,8 @@ public final class NodeVolumes {
           if (isStarting(handle.id(), isAffected)) {
             return new AgentAnswer.Unable("a container is starting with the volume");
           }
-          AgentAnswer refusal = users.checkRelease(request, ownNodeId, isAffected).orElse(null);
+          AgentAnswer refusal =
+              containers.checkRelease(request, ownNodeId, isAffected).orElse(null);
           if (refusal != null) {
             return refusal;
           }

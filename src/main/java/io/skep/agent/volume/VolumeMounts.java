@@ -40,7 +40,7 @@ public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.
       }
     }
     return request.withSpecAndDevices(
-        spec.withExpandedTemplates(spec.hostname(), spec.env(), mounts),
+        spec.withHostnameEnvMounts(spec.hostname(), spec.env(), mounts),
         new DeviceLabel(devices, request.devices().cdiNames()));
   }
 

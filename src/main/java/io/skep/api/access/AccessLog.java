@@ -99,7 +99,7 @@ public final class AccessLog {
     }
   }
 
-  private static String accessKind(RouteRule rule) {
+  private static String accessKindOrEmpty(RouteRule rule) {
     return switch (rule.method() + " " + rule.operation()) {
       case "POST exec" -> "exec";
       case "POST attach", "GET ws" -> "attach";
@@ -125,7 +125,7 @@ public final class AccessLog {
       Optional<NodeId> localNode,
       boolean isHostAdmin)
       throws IOException {
-    if (accessKind(rule).isEmpty()) {
+    if (accessKindOrEmpty(rule).isEmpty()) {
       return;
     }
     ActiveSwarm swarm = gate.activeSwarm();
@@ -163,7 +163,7 @@ public final class AccessLog {
       Optional<NodeId> localNode,
       boolean hasRequestRecords)
       throws IOException {
-    String action = accessKind(rule);
+    String action = accessKindOrEmpty(rule);
     ExecConfig exec = action.equals("exec") ? ExecConfig.of(request) : null;
     List<String> command =
         exec != null
@@ -171,7 +171,7 @@ public final class AccessLog {
             : request.query().all(action.equals("kill") ? "signal" : "path");
     String name = container == null ? rule.objectName(request.target()) : container.name();
     String service =
-        container == null ? "" : OneOffNames.originService(container.task().serviceId()).value();
+        container == null ? "" : OneOffNames.realServiceId(container.task().serviceId()).value();
     if (!hasRequestRecords) {
       return new ContainerEntered(action, name, service, command);
     }

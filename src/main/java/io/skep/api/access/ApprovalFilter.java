@@ -104,14 +104,15 @@ record ApprovalFilter(ApprovalLog log) {
     if (isSingleUse) {
       Approved approved = new Approved(id, Objects.requireNonNull(approval.approver()));
       // If the request writes swarm events, these record the use of the approval.
-      boolean isLogged =
+      boolean writesEvents =
           (rule.recording() == RecordingMode.BY_EVENTS
                   || rule.recording() == RecordingMode.BY_EVENTS_OR_NODE)
               && actions.effect() != Effect.BY_ENGINE;
-      if (!isLogged) {
+      if (!writesEvents) {
         consumeInAdvance(request, id, swarm);
       }
-      request.setApproval(new ApprovalHeader(isLogged ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
+      request.setApproval(
+          new ApprovalHeader(writesEvents ? Use.ON_SUCCESS : Use.IN_ADVANCE, approved));
     }
   }
 

@@ -84,7 +84,7 @@ final class ContainerAccessRequests {
     ServiceSpec service =
         context
             .view()
-            .service(OneOffNames.originService(task.serviceId()))
+            .service(OneOffNames.realServiceId(task.serviceId()))
             .map(each -> each.value().spec())
             .orElse(null);
     return routeActions.requiring(

@@ -157,7 +157,7 @@ final class DeploymentRequests {
     Draft draft = drafter.draft(context.swarm(), context.view(), meta(context));
     ViewReferences references = new ViewReferences(draft.view(), context.rights());
     Map<Action, String> needs = DraftPermissions.of(draft, references);
-    Function<Action, String> name =
+    Function<Action, String> nameInDenial =
         action -> {
           // A denial must not reveal which version of a secret or config matches the sent content.
           String neededFor = needs.getOrDefault(action, "");
@@ -173,7 +173,7 @@ final class DeploymentRequests {
     // again may send other paths and newer credentials.
     String contents = contents(draft, context.swarm().secretBox());
     return RequestActions.forObject(DeploymentSummary.title(draft.spec()))
-        .requiring(List.copyOf(needs.keySet()), name)
+        .requiring(List.copyOf(needs.keySet()), nameInDenial)
         .withChanges(new DraftJson(draft, SecretMasking.ON).lines())
         .withApprovalKey(String.join("\n", draft.fingerprint(), draft.spec().toString(), contents))
         .needsNoApprovalIf(!draft.problems().isEmpty() || !draft.changes().hasChanges());

@@ -123,7 +123,7 @@ public final class Identities {
   Optional<Principal> authenticate(ApiPeer peer, Headers headers) {
     Optional<String> token = tokenFingerprint(headers);
     if (token.isPresent()) {
-      return sessions.find(token.get()).or(() -> findHolder("token", token.get()));
+      return sessions.find(token.get()).or(() -> findCredentialOwner("token", token.get()));
     }
     X509Certificate certificate = peer.certificate();
     if (certificate != null) {
@@ -134,13 +134,13 @@ public final class Identities {
               .anyMatch(origin -> !origin.equals("https://" + headers.value("Host").orElse("")));
       return isCrossOrigin
           ? Optional.empty()
-          : findHolder("certificate", Tokens.fingerprint(certificate));
+          : findCredentialOwner("certificate", Tokens.fingerprint(certificate));
     }
     // A container on its own API socket acts with the credential of the client that created it.
     if (!peer.credential().isEmpty()) {
       return sessions
           .find(peer.credential())
-          .or(() -> findHolder(peer.principal().kind(), peer.credential()))
+          .or(() -> findCredentialOwner(peer.principal().kind(), peer.credential()))
           .filter(peer.principal()::equals);
     }
     return Optional.of(peer.principal())
@@ -168,7 +168,7 @@ public final class Identities {
         .map(value -> Tokens.fingerprint(value.substring(BEARER.length())));
   }
 
-  private Optional<Principal> findHolder(String type, String fingerprint) {
+  private Optional<Principal> findCredentialOwner(String type, String fingerprint) {
     return Optional.ofNullable(policy().credentials().get(fingerprint))
         .filter(each -> each.type().equals(type) && Instant.now().isBefore(each.expiresAt()))
         .map(each -> new Principal(type, each.subject()));

@@ -48,7 +48,7 @@ final class ObjectRequests {
 
   static RequestActions updateSwarm(RequestContext context) throws IOException {
     return context.request().body().isEmpty()
-        ? RequestReaders.readDefault(context)
+        ? RequestReaders.defaultActions(context)
         : context
             .actionsOnAll()
             .withChanges(ChangeDescriptions.ofSwarm(context.view(), context.request()));
@@ -75,7 +75,7 @@ final class ObjectRequests {
                   NetworkRoutes.find(context.view(), network.id()).value().spec()));
     } catch (ApiException missing) { // not in the swarm, but maybe on the local engine
       return context
-          .actionsOnMissing(missing)
+          .actionsIfNotFound(missing)
           .requiring(RequiredActions.toChangeLocalNetwork(null));
     }
   }

@@ -62,7 +62,7 @@ final class PathObjects {
    */
   private static String taskToExplain(SwarmView view, String nameOrId) {
     return new DisplayNames(view)
-        .newestTaskIn(nameOrId)
+        .newestTaskInSlot(nameOrId)
         .or(
             () ->
                 view.tasks().entrySet().stream()

@@ -77,12 +77,12 @@ final class PolicyRequests {
       throws IOException {
     Policy policy = context.view().policy();
     // A change that has no effect, or only takes rights away, needs no second person's approval.
-    return isInForce(change, policy)
+    return isAlreadyInPolicy(change, policy)
         ? anyChange(context).withNoOpResponse(() -> ApiResponse.json(200, Json.object()))
         : anyChange(context).needsNoApprovalIf(policy.isOnlyTightenedBy(change));
   }
 
-  private static boolean isInForce(AccessEvent change, Policy policy) {
+  private static boolean isAlreadyInPolicy(AccessEvent change, Policy policy) {
     return switch (change) {
       case RoleDefined it ->
           texts(policy.roles().getOrDefault(it.role(), List.of())).equals(it.rules());

@@ -52,9 +52,9 @@ record RequestActions(
     return requiring(more, _ -> "");
   }
 
-  RequestActions requiring(List<Action> more, Function<Action, String> name) {
+  RequestActions requiring(List<Action> more, Function<Action, String> nameOf) {
     Map<Action, String> all = new LinkedHashMap<>(needs);
-    more.forEach(action -> all.computeIfAbsent(action, name));
+    more.forEach(action -> all.computeIfAbsent(action, nameOf));
     return new RequestActions(
         all, objectName, description, changes, approvalKey, effect, noOpResponse);
   }

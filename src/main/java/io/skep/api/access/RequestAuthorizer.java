@@ -44,13 +44,13 @@ record RequestAuthorizer(
       Predicate<NodeId> isLocal)
       throws IOException {
     List<Action> routeActions = rule.actions(container == null ? rule.kind() : Kind.SERVICE, null);
-    OwnObjects own = new OwnObjects(swarm.view().current(), currentRights.get());
+    ReadableObjects readable = new ReadableObjects(swarm.view().current(), currentRights.get());
     // "docker inspect" tries one kind of object after another, and goes on only after a 404.
     if (!mayUseRoute(routeActions)) {
-      own.skipWrongKind(request);
+      readable.notFoundIfOtherKind(request);
       throw denial(
           routeActions.stream()
-              .filter(each -> !currentRights.get().allowsSome(each))
+              .filter(each -> !currentRights.get().allowsOnSome(each))
               .findFirst()
               .orElseThrow(),
           "");
@@ -70,13 +70,13 @@ record RequestAuthorizer(
     for (Action action : required.actions()) {
       if (!rights.allows(action)) {
         if (!action.kind().isSwarmScoped()) { // a kind that belongs to one host
-          own.skipWrongKind(request);
+          readable.notFoundIfOtherKind(request);
         }
         throw denial(action, required.nameOf(action, rule));
       }
     }
     if (rule.scope() == Scope.TASKS && !routeActions.stream().allMatch(rights::allows)) {
-      own.limitToOwnContainers(request, isLocal);
+      readable.limitToOwnContainers(request, isLocal);
     }
     if (rule.mayShowMoreThan(rights)) {
       request.restrictReadsTo(rights);
@@ -96,18 +96,18 @@ record RequestAuthorizer(
   /** The coarse check: whether the client may use the route on at least one possible object. */
   private boolean mayUseRoute(List<Action> routeActions) {
     Rights rights = currentRights.get();
-    boolean hasAll = routeActions.stream().allMatch(rights::allowsSome);
+    boolean hasAll = routeActions.stream().allMatch(rights::allowsOnSome);
     return switch (rule.scope()) {
       // Stack commands list every kind of object, and an empty list reveals nothing.
       case LIST -> !rights.rules().isEmpty();
       case DEPLOYMENT ->
           hasAll
               || (rule.operation().equals("deploy")
-                  && routeActions.stream().anyMatch(rights::allowsSome));
-      case SOME -> routeActions.stream().anyMatch(rights::allowsSome); // any one action suffices
+                  && routeActions.stream().anyMatch(rights::allowsOnSome));
+      case SOME -> routeActions.stream().anyMatch(rights::allowsOnSome); // any one action suffices
       case HISTORY ->
           new HistoryVisibility(request.principal().subject(), rights).canSeeAnyObject();
-      case TASKS -> hasAll || rights.allowsSome(READ_SERVICE); // the list of containers
+      case TASKS -> hasAll || rights.allowsOnSome(READ_SERVICE); // the list of containers
       case PUBLIC, NAMED, LOCAL, ALL, OBJECT, CONTAINER, EXEC, APPROVAL -> hasAll;
     };
   }

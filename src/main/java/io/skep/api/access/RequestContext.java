@@ -70,7 +70,7 @@ record RequestContext(
    * For an object that the swarm does not have. Rethrows unless the client has rights for all
    * objects, because the handler may still find a removed service or a local network.
    */
-  RequestActions actionsOnMissing(ApiException missing) {
+  RequestActions actionsIfNotFound(ApiException missing) {
     if (!actionsOnAll().actions().stream().allMatch(rights::allows)) {
       throw missing;
     }

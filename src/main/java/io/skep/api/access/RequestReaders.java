@@ -36,7 +36,7 @@ final class RequestReaders {
 
   static final Map<String, Reader> BY_NAME =
       Map.ofEntries(
-          entry("plain", RequestReaders::readDefault),
+          entry("plain", RequestReaders::defaultActions),
           entry("create-service", ServiceRequests::create),
           entry("update-service", ServiceRequests::update),
           entry("roll-back", ServiceRequests::rollBack),
@@ -49,7 +49,7 @@ final class RequestReaders {
           entry("move-data", ObjectRequests::moveVolumes),
           entry(
               "cancel-move",
-              context -> readDefault(context).withEffect(RequestActions.Effect.HARMLESS)),
+              context -> defaultActions(context).withEffect(RequestActions.Effect.HARMLESS)),
           entry("start-empty", context -> dataRepair(context, "start with empty volumes")),
           entry(
               "return-data", context -> dataRepair(context, "return to an older copy of its data")),
@@ -62,7 +62,7 @@ final class RequestReaders {
           entry(
               "prune-data",
               context ->
-                  readDefault(context)
+                  defaultActions(context)
                       .requiring(List.of(new Action(Verb.READ, Kind.SERVICE, null)))
                       .describedAs("remove old copies: " + context.request().body().utf8String())),
           entry("update-swarm", ObjectRequests::updateSwarm),
@@ -115,7 +115,7 @@ final class RequestReaders {
   }
 
   /** The reader for routes whose permissions depend only on the rule and the path, not the body. */
-  static RequestActions readDefault(RequestContext context) throws IOException {
+  static RequestActions defaultActions(RequestContext context) throws IOException {
     return switch (context.rule().scope()) {
       // Open to all (NAMED: all authenticated) clients, or checked and filtered elsewhere.
       case PUBLIC, NAMED, LOCAL, SOME, LIST, HISTORY, TASKS -> RequestActions.NONE;
@@ -134,13 +134,13 @@ final class RequestReaders {
     try {
       return context.actionsOn(context.resolveObject());
     } catch (ApiException missing) {
-      return context.actionsOnMissing(missing);
+      return context.actionsIfNotFound(missing);
     }
   }
 
   private static RequestActions dataRepair(RequestContext context, String description)
       throws IOException {
-    return readDefault(context)
+    return defaultActions(context)
         .describedAs((description + " " + context.request().body().utf8String()).strip());
   }
 }

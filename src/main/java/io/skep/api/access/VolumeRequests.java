@@ -25,7 +25,7 @@ final class VolumeRequests {
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::holdsItsName)
+                .filter(Volume::occupiesName)
                 .map(Volume::spec));
     ViewReferences references = new ViewReferences(view, context.rights());
     RequestActions actions =

@@ -113,7 +113,7 @@ public final class AuditRoutes {
         query.visible(
             object
                 .map(it -> causes.chain(view, it))
-                .orElseGet(() -> causes.ofNonObject(view, kind, id)));
+                .orElseGet(() -> causes.ofSwarmOrEvent(view, kind, id)));
     if (chain.isEmpty()) {
       throw HistoryErrors.notFound(view, kind + " " + id + " not found");
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** {@code GET /skep/v1/diff}: the differences in the swarm's state between two points in time. */
 public record DiffRoutes(ManagerGate gate) {
   public Router.Builder addTo(Router.Builder routes) {
-    return routes.get("/skep/v1/diff", LimitedReads.filteredRead(gate, this::diff));
+    return routes.get("/skep/v1/diff", LimitedReads.localIfRestricted(gate, this::diff));
   }
 
   private CompletionStage<ApiResponse> diff(ApiRequest request) {

@@ -81,9 +81,15 @@ final class EventRoutes {
     return CompletableFuture.supplyAsync(
         () -> {
           // To find the effects of a request, scan from the start, so as not to miss the request.
-          long first = after.orElseGet(() -> requestId.isPresent() ? 0 : range.startIndex(source));
+          long sendAfter =
+              after.orElseGet(() -> requestId.isPresent() ? 0 : range.startIndex(source));
           return respond(
-              request, source, selector, requestId.isPresent() ? 0 : first, first, isPlainJson);
+              request,
+              source,
+              selector,
+              requestId.isPresent() ? 0 : sendAfter,
+              sendAfter,
+              isPlainJson);
         },
         diskExecutor);
   }
@@ -112,7 +118,7 @@ final class EventRoutes {
       AuditSource source,
       Predicate<LoggedEvent> selector,
       long scanAfter, // events up to this log index are not even read
-      long after,
+      long sendAfter,
       boolean isPlainJson) {
     EventStream stream =
         new EventStream(
@@ -128,11 +134,11 @@ final class EventRoutes {
       stream.asCloudEvents(CloudEvents.of(source.view().current()));
     }
     return asBatch
-        ? batchResponse(stream.batch(scanAfter, after, limit(request.query())))
+        ? batchResponse(stream.batch(scanAfter, sendAfter, limit(request.query())))
         : ApiResponse.stream(
             200,
             Optional.of("text/event-stream"),
-            stream.stream(scanAfter, after, request.query().flag("follow")));
+            stream.stream(scanAfter, sendAfter, request.query().flag("follow")));
   }
 
   private static ApiResponse batchResponse(EventStream.Batch batch) {

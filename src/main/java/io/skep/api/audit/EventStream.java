@@ -56,7 +56,7 @@ final class EventStream {
   private @Nullable SwarmView summaryView;
 
   private SecretMasking masking = SecretMasking.ON; // Hides credentials in summaries.
-  private @Nullable CloudEvents envelope;
+  private @Nullable CloudEvents cloudEventsFormat;
 
   EventStream(
       AuditSource audit,
@@ -77,7 +77,7 @@ final class EventStream {
   }
 
   EventStream asCloudEvents(CloudEvents cloudEvents) {
-    envelope = cloudEvents;
+    cloudEventsFormat = cloudEvents;
     return this;
   }
 
@@ -89,7 +89,7 @@ final class EventStream {
     long end = follow ? Long.MAX_VALUE : audit.lastIndex().getAsLong();
     AtomicLong lastScanned = new AtomicLong(after);
     Source<ByteString, NotUsed> events =
-        Source.unfoldAsync(scanAfter, (Long index) -> next(index, after, end))
+        Source.unfoldAsync(scanAfter, (Long index) -> readChunk(index, after, end))
             .map(
                 chunk -> {
                   lastScanned.accumulateAndGet(chunk.last(), Math::max);
@@ -135,7 +135,7 @@ final class EventStream {
     return new Batch(batch, Math.max(last, after));
   }
 
-  private CompletionStage<Optional<Pair<Long, Chunk>>> next(long index, long after, long end) {
+  private CompletionStage<Optional<Pair<Long, Chunk>>> readChunk(long index, long after, long end) {
     if (index >= end) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
@@ -184,6 +184,6 @@ final class EventStream {
             : EventJson.of(
                 event,
                 EventSummary.of(visibility.visibleStateBefore(summaryView, event), event, masking));
-    return envelope == null ? json : envelope.wrap(event, json);
+    return cloudEventsFormat == null ? json : cloudEventsFormat.wrap(event, json);
   }
 }

@@ -50,7 +50,7 @@ public record HistoryRoutes(ManagerGate gate, Executor diskExecutor) {
 
   public Router.Builder addTo(Router.Builder routes) {
     return routes.get(
-        "/skep/v1/history/{kind}/{id}", LimitedReads.filteredRead(gate, this::history));
+        "/skep/v1/history/{kind}/{id}", LimitedReads.localIfRestricted(gate, this::history));
   }
 
   private CompletionStage<ApiResponse> history(ApiRequest request) {

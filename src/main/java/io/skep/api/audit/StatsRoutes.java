@@ -121,9 +121,9 @@ public final class StatsRoutes {
 
   /** Converts a time or an event index to an instant; empty if the event does not exist yet. */
   private static Optional<Instant> time(
-      AuditSource source, When when, Function<When.Time, Instant> bound) {
+      AuditSource source, When when, Function<When.Time, Instant> firstOrLast) {
     return switch (when) {
-      case When.Time time -> Optional.of(bound.apply(time));
+      case When.Time time -> Optional.of(firstOrLast.apply(time));
       case When.Event(long index) ->
           source.history().get(Math.max(1, index)).map(event -> event.recorded().meta().time());
     };
@@ -146,7 +146,7 @@ public final class StatsRoutes {
       Optional<String> service,
       Predicate<ServiceSpec> visible) {
     Horizon horizon = source.view().current().horizon();
-    Period period = requested.after(horizon);
+    Period period = requested.completePart(horizon);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("from", period.start().toString()).put("to", period.end().toString());
     if (!period.equals(requested)) {
@@ -156,12 +156,12 @@ public final class StatsRoutes {
     if (period.start().isBefore(period.end())) {
       period
           .read(source.history(), source.view(), service, visible)
-          .forEach(week -> weeks.add(json(week)));
+          .forEach(week -> weeks.add(weekJson(week)));
     }
     return ApiResponse.json(200, json);
   }
 
-  static ObjectNode json(ServiceWeek week) {
+  static ObjectNode weekJson(ServiceWeek week) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("service", week.service());
     json.put("week", week.monday().format(DateTimeFormatter.ISO_WEEK_DATE).substring(0, 8));

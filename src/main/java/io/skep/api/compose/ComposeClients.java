@@ -35,7 +35,7 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
 
   private static boolean isFrom(String userAgentPrefix, Headers headers, int defaultsVersion) {
     return headers.value("User-Agent").orElse("").startsWith(userAgentPrefix)
-        && Default.COMPOSE_COMMANDS.isIn(defaultsVersion);
+        && Default.COMPOSE_COMMANDS.isNewIn(defaultsVersion);
   }
 
   /** Returns the response to an authorized request; empty to pass the request on. */

@@ -89,7 +89,8 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     reachable.stream().collect(Collectors.groupingBy(TaskContainer::node)).entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
-                MAX_CONCURRENT_NODES, on -> tasksOn(on.getKey(), on.getValue(), query.flag("all"))))
+                MAX_CONCURRENT_NODES,
+                on -> containersOn(on.getKey(), on.getValue(), query.flag("all"))))
         .forEach(all::addAll);
     return Optional.of(ApiResponse.json(200, all));
   }
@@ -114,7 +115,8 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
   }
 
   /** Queries the node's Docker Engine, because only it knows a container's health and uptime. */
-  private List<JsonNode> tasksOn(NodeId node, List<TaskContainer> tasks, boolean includeStopped) {
+  private List<JsonNode> containersOn(
+      NodeId node, List<TaskContainer> tasks, boolean includeStopped) {
     String filters = Filters.encode(Map.of("id", tasks.stream().map(TaskContainer::id).toList()));
     List<JsonNode> listed =
         entries(

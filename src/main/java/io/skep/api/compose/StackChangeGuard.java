@@ -72,19 +72,19 @@ record StackChangeGuard(
       case "GET /networks" ->
           refuse(
               ComposeChange.REMOVE,
-              filter()
+              labelFilter()
                   .value(ComposeLabels.NETWORK)
-                  .flatMap(_ -> filter().value(ComposeLabels.PROJECT)));
+                  .flatMap(_ -> labelFilter().value(ComposeLabels.PROJECT)));
       // Only Compose v1 gets here; later versions have been answered with the stack's containers.
       case "GET /containers/json" ->
-          refuse(ComposeChange.LIST_BY_COMPOSE_1, filter().value(ComposeLabels.PROJECT));
+          refuse(ComposeChange.LIST_BY_COMPOSE_1, labelFilter().value(ComposeLabels.PROJECT));
       case "GET /images/json" ->
-          refuse(ComposeChange.REMOVE, filter().value(ComposeLabels.PROJECT));
+          refuse(ComposeChange.REMOVE, labelFilter().value(ComposeLabels.PROJECT));
       default -> Optional.empty();
     };
   }
 
-  private LabelFilter filter() {
+  private LabelFilter labelFilter() {
     return LabelFilter.of(Filters.parse(request.query().text("filters"), 400));
   }
 

@@ -74,7 +74,7 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
         .with("POST", DETACH_PATH, Access.MEMBER, this::detach);
   }
 
-  private NodeId callerIfLeading(ControlRequest request) {
+  private NodeId requireLeaderAndGetCaller(ControlRequest request) {
     if (!manager.isActiveLeader() || !manager.raftGroup().hasQuorum()) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
@@ -82,12 +82,12 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
   }
 
   private CompletionStage<HttpResponse> attach(ControlRequest request) {
-    NodeId node = callerIfLeading(request);
+    NodeId node = requireLeaderAndGetCaller(request);
     return request.json(Attach.class).thenCompose(attach -> attach(node, attach));
   }
 
   private CompletionStage<HttpResponse> attach(NodeId node, Attach attach) {
-    NetworkId id = find(attach.network());
+    NetworkId id = findNetwork(attach.network());
     ContainerEndpoint endpoint =
         new ContainerEndpoint(
             endpointKey(node, attach.container()),
@@ -104,7 +104,7 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
     return node.value() + "." + container;
   }
 
-  private NetworkId find(String network) {
+  private NetworkId findNetwork(String network) {
     try {
       return NetworkRoutes.find(manager.view().current(), network).id();
     } catch (ApiException e) {
@@ -125,7 +125,7 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
   }
 
   private CompletionStage<HttpResponse> observe(ControlRequest request) {
-    NodeId node = callerIfLeading(request);
+    NodeId node = requireLeaderAndGetCaller(request);
     return request
         .json(Observe.class)
         .thenCompose(
@@ -139,7 +139,7 @@ public record ContainerAttachmentRoute(LocalManager manager, InstantSource clock
   }
 
   private CompletionStage<HttpResponse> detach(ControlRequest request) {
-    NodeId node = callerIfLeading(request);
+    NodeId node = requireLeaderAndGetCaller(request);
     return request
         .json(Detach.class)
         .thenCompose(

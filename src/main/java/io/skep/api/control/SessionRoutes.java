@@ -43,7 +43,7 @@ public final class SessionRoutes {
 
   private CompletionStage<HttpResponse> receiveLogs(ControlRequest request) {
     return logs.receive(
-            request.identity().node(), request.parameter("id"), request.entity().getDataBytes())
+            request.identity().node(), request.pathParameter("id"), request.entity().getDataBytes())
         .handle(
             (complete, failure) ->
                 HttpResponse.create()

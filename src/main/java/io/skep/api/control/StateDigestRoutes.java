@@ -46,7 +46,7 @@ public final class StateDigestRoutes {
   }
 
   private CompletionStage<HttpResponse> respond(ControlRequest request) {
-    long index = Long.parseLong(request.parameter("index"));
+    long index = Long.parseLong(request.pathParameter("index"));
     if (index > view.current().index()) {
       throw new ControlException(404, "event " + index + " is not known here");
     }

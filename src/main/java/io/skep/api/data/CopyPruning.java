@@ -91,12 +91,12 @@ record CopyPruning(ManagerGate gate) implements Handler {
                   .map(SlotUse::slotName)
                   .distinct()
                   .forEach(json.putArray("slots")::add);
-              String obstacle =
+              String keepReason =
                   !CopyRemoval.candidates(data, copy.services().getFirst()).contains(removal)
                       ? "it has changed meanwhile"
-                      : removal.obstacle(surveys).orElse("");
-              if (!obstacle.isEmpty() || request.isDryRun()) {
-                return CompletableFuture.completedStage(json.put("kept", obstacle));
+                      : removal.reasonToKeep(surveys).orElse("");
+              if (!keepReason.isEmpty() || request.isDryRun()) {
+                return CompletableFuture.completedStage(json.put("kept", keepReason));
               }
               CompletionStage<?> deleted =
                   removal.isUnreachable() // lost, or its node has left: drop only the record

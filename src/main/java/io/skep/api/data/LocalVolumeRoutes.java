@@ -73,7 +73,7 @@ public record LocalVolumeRoutes(ManagerGate gate) {
         repairHandler(
             Set.of("run"),
             (repairs, body) ->
-                new BackupRestore(repairs.data(), repairs.service()).finish(runId(body))));
+                new BackupRestore(repairs.data(), repairs.service()).finish(restoreTaskId(body))));
     routes.post(
         "/skep/v1/services/{id}/data/return",
         repairHandler(
@@ -141,7 +141,7 @@ public record LocalVolumeRoutes(ManagerGate gate) {
     };
   }
 
-  private static TaskId runId(JsonNode body) {
+  private static TaskId restoreTaskId(JsonNode body) {
     String id = body.path("run").asText();
     if (!id.matches("[a-z0-9]{1,64}")) {
       throw new ApiException(400, "run: " + PlainText.quoted(id) + " (expected: the ID of a task)");

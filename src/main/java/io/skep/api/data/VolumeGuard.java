@@ -56,7 +56,7 @@ public record VolumeGuard(
   private static final Pattern VOLUME_DIRECTORY = Pattern.compile(".*/volumes/([^/]+)/_data(/.*)?");
 
   private interface BlockingStep<T> {
-    T run(ExpectedVolumeStore data) throws IOException;
+    T run(ExpectedVolumeStore store) throws IOException;
   }
 
   private <T> CompletionStage<T> blocking(BlockingStep<T> step) {
@@ -73,15 +73,15 @@ public record VolumeGuard(
 
   /** Returns the volumes that a prune must skip; {@code alsoNamed} is the prune's {@code --all}. */
   public CompletionStage<SparedVolumes> pruneExclusions(boolean alsoNamed) {
-    return blocking(data -> new SparedVolumes(data.expected(), alsoNamed));
+    return blocking(store -> new SparedVolumes(store.expected(), alsoNamed));
   }
 
   /** Wraps {@code DELETE /volumes/{name}}, to protect a volume that a move is about to change. */
   public Handler guardRemove(Handler removal) {
     return request ->
         blocking(
-                data ->
-                    data.expected().stream()
+                store ->
+                    store.expected().stream()
                         .anyMatch(it -> it.claimed() && it.name().equals(request.variable("name"))))
             .thenCompose(
                 claimed -> {
@@ -122,10 +122,10 @@ public record VolumeGuard(
       return mounts.isEmpty() && container.composeService().isEmpty()
           ? creation.handle(request)
           : blocking(
-                  data -> {
-                    List<ExpectedVolume> expected = data.expected();
+                  store -> {
+                    List<ExpectedVolume> expected = store.expected();
                     for (String name : mounts.keySet()) {
-                      checkDataElsewhere(data, container, name, mounts).ifPresent(warnings::add);
+                      checkDataElsewhere(store, container, name, mounts).ifPresent(warnings::add);
                     }
                     addVolumesOfTwin(container, expected, mounts);
                     expected.stream()
@@ -141,10 +141,11 @@ public record VolumeGuard(
                                         .formatted(it.name())));
                     VolumeGate.Request check = new VolumeGate.Request(container, mounts, expected);
                     Optional<? extends VolumeGate.Obstacle> obstacle =
-                        data.volumeGate().beforeCreate(check);
+                        store.volumeGate().beforeCreate(check);
                     return obstacle.isPresent()
                         ? obstacle
-                        : data.volumeGate()
+                        : store
+                            .volumeGate()
                             .findSecondWriter(check)
                             .filter(it -> container.isComposeVersionOf(it.other().serviceName()));
                   })
@@ -199,7 +200,7 @@ public record VolumeGuard(
    * on managers; a worker knows only the volumes that have moved away from it.
    */
   private Optional<String> checkDataElsewhere(
-      ExpectedVolumeStore host, VolumeWriter container, String name, Map<String, Boolean> mounts)
+      ExpectedVolumeStore store, VolumeWriter container, String name, Map<String, Boolean> mounts)
       throws IOException {
     LocalData data = localData().orElse(null);
     if (data == null) {
@@ -209,11 +210,11 @@ public record VolumeGuard(
         lifecycle
             .localNodeId()
             .flatMap(id -> data.find(id, name))
-            .filter(it -> !data.users().isLeftoverOfJobs(it)); // empty, and used only by jobs
+            .filter(it -> !data.users().isEmptyJobVolume(it)); // empty, and used only by jobs
     if (localRecord.isPresent()) {
       return DataRisks.unusedCopyWarning(data, localRecord.get());
     }
-    if (host.files().inspect(name).files() != CopyState.EMPTY) { // the copy here may hold data
+    if (store.files().inspect(name).files() != CopyState.EMPTY) { // the copy here may hold data
       return Optional.empty();
     }
     for (VolumeRecord record : data.recordsNamed(name)) {
@@ -222,7 +223,8 @@ public record VolumeGuard(
         String message =
             "volume %s of %s is on %s, and this container would get an empty one"
                 .formatted(name, volume.services().getFirst().name(), record.host().hostname());
-        if (host.volumeGate()
+        if (store
+            .volumeGate()
             .beforeCreate(new VolumeGate.Request(container, mounts, List.of(volume)))
             .isPresent()) {
           throw refusal(message);

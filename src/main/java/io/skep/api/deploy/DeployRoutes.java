@@ -200,7 +200,7 @@ public final class DeployRoutes {
       return CompletableFuture.completedStage(plan);
     }
     return new ImageSurvey(swarm, request.principal())
-        .findOnNodes(images.imageNames(), images.possibleSenders())
+        .findOnNodes(images.imageNames(), images.nodesToSearch())
         .thenApply(images::refusals)
         .thenApply(
             refusals ->
@@ -224,7 +224,10 @@ public final class DeployRoutes {
     NodeChecks checks =
         new NodeChecks(
             // The origin is the client's Compose project; "takeOver" replaces its containers.
-            draft, body.origin(), body.flag("takeOver", false), AuthorizedDraft.hidden(request));
+            draft,
+            body.origin(),
+            body.flag("takeOver", false),
+            AuthorizedDraft.hiddenFromAuthor(request));
     return new PendingDraft(view, checks, drafter.images(), body.text("plan"));
   }
 

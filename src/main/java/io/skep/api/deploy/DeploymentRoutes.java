@@ -42,8 +42,8 @@ public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
         .post(PATH + "/{id}/cancel", gate.onLeader(this::cancel));
   }
 
-  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
-    SwarmView view = source.get();
+  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> viewSupplier) {
+    SwarmView view = viewSupplier.get();
     Deployments all = view.shared().deployments();
     HistoryVisibility visibility = ClientVisibility.of(request);
     String stack = request.query().text("stack");
@@ -51,7 +51,7 @@ public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
         ApiResponse.json(
             200,
             all
-                .newest(
+                .newestFirst(
                     each ->
                         visibility.canSee(each.accessScope())
                             && (stack.isEmpty() || stack.equals(each.spec().stack())))
@@ -65,9 +65,10 @@ public record DeploymentRoutes(ManagerGate gate, Executor diskExecutor) {
         gate.activeSwarm().history(), view, ClientVisibility.of(request), request.variable("id"));
   }
 
-  private CompletionStage<ApiResponse> inspect(ApiRequest request, Supplier<SwarmView> source) {
+  private CompletionStage<ApiResponse> inspect(
+      ApiRequest request, Supplier<SwarmView> viewSupplier) {
     ActiveSwarm swarm = gate.activeSwarm();
-    SwarmView view = source.get();
+    SwarmView view = viewSupplier.get();
     // Nodes are asked about image transfers in progress, unless a stale or past state is wanted.
     boolean mayQueryNodes =
         !ManagerGate.acceptsStale(request.headers())

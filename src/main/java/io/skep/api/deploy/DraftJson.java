@@ -106,7 +106,7 @@ public record DraftJson(Draft draft, SecretMasking masking) {
                 .put("action", action)
                 .put("kind", object.kind().toString())
                 .put("name", object.name());
-    draft.changes().created().forEach(each -> add.accept("create", each));
+    draft.changes().objectsToCreate().forEach(each -> add.accept("create", each));
     draft.changes().volumes().forEach(each -> add.accept("create", each.object()));
     draft.changes().payloads().stream()
         .filter(each -> each.from() != null) // existing secrets and configs

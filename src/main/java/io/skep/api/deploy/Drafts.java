@@ -79,22 +79,22 @@ public final class Drafts {
               body.imageHints(),
               service -> imageRights.apply(stack.spec().services(), service),
               ImageFacts.NONE), // the nodes have not been asked for their images yet
-          (active, current, images, meta) ->
+          (activeSwarm, currentView, images, meta) ->
               stackDraft(
-                  active,
-                  current,
-                  body.spec(current, name, null),
+                  activeSwarm,
+                  currentView,
+                  body.spec(currentView, name, null),
                   stack,
-                  images.orElseThrow().optionsWithPins(),
+                  images.orElseThrow().optionsWithImagePins(),
                   meta));
     } catch (ComposeRefused refused) {
       return new Drafter(
           null,
-          (_, current, _, _) ->
+          (_, currentView, _, _) ->
               new Draft(
-                  body.spec(current, name, null),
+                  body.spec(currentView, name, null),
                   new StackChanges(List.of(), List.of(), List.of(), List.of()),
-                  current,
+                  currentView,
                   List.of(),
                   List.of(),
                   refused.problems(),

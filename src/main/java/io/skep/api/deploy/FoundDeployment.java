@@ -29,7 +29,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
     Supplier<Optional<FoundDeployment>> newestOfStack =
         () ->
             all
-                .newest(
+                .newestFirst(
                     each ->
                         each.spec().stack().equals(nameOrId)
                             && visibility.canSee(each.accessScope()))
@@ -56,7 +56,7 @@ public record FoundDeployment(DeploymentId id, Deployment value) {
       SwarmHistory history, SwarmView view, HistoryVisibility visibility, String idOrPrefix) {
     Deployments all = view.shared().deployments();
     List<DeploymentId> ids =
-        all.newest(each -> visibility.canSee(each.accessScope())).stream()
+        all.newestFirst(each -> visibility.canSee(each.accessScope())).stream()
             .filter(
                 id ->
                     idOrPrefix.length() >= MIN_ID_PREFIX_LENGTH

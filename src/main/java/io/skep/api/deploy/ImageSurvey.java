@@ -43,10 +43,11 @@ record ImageSurvey(ActiveSwarm swarm, Principal principal) {
             (image, login) ->
                 swarm
                     .loginCheck()
-                    .describe(image, swarm.secretBox().decrypt(login))
+                    .fetchDistribution(image, swarm.secretBox().decrypt(login))
                     .ifPresent(
-                        answer ->
-                            resolved.put(image, DeployBody.parseDistribution(image, answer))));
+                        distribution ->
+                            resolved.put(
+                                image, DeployBody.parseDistribution(image, distribution))));
     return images.withDigests(resolved);
   }
 

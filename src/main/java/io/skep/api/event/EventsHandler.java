@@ -80,7 +80,7 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
           ApiResponse.stream(
               stream.head().status(), stream.head().headers().value("Content-Type"), engineLines));
     }
-    EventTimeRange span = EventTimeRange.of(request.query());
+    EventTimeRange range = EventTimeRange.of(request.query());
     SwarmEventFilter filter = new SwarmEventFilter(request.filters(500));
     EventFormat format = format(request);
     VisibleEvents visible = new VisibleEvents(swarm.visibility(request));
@@ -91,15 +91,15 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
                     Framing.delimiter(NEWLINE, MAX_EVENT_BYTES, FramingTruncation.ALLOW)))
             .map(line -> format.adaptEngineLine(line.concat(NEWLINE)));
     Instant now = clock.instant();
-    if (span.isPast(now) && catchUp.failure() != null) {
+    if (range.isPast(now) && catchUp.failure() != null) {
       return CompletableFuture.failedStage(catchUp.failure());
     }
     Source<ByteString, NotUsed> all =
-        span.isPast(now)
-            ? sorted(lines, visible.filterSwarmEvents(pastEvents(span, filter)))
+        range.isPast(now)
+            ? sorted(lines, visible.filterSwarmEvents(pastEvents(range, filter)))
             : lines.merge(
                 visible
-                    .filterSwarmEvents(liveEvents(span, filter, now, catchUp))
+                    .filterSwarmEvents(liveEvents(range, filter, now, catchUp))
                     .map(SwarmEvent::jsonLine),
                 false);
     return CompletableFuture.completedFuture(respond(format, all));
@@ -121,42 +121,43 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
     if (!filter.admitsOnlySwarm()) {
       return CompletableFuture.failedStage(failure);
     }
-    EventTimeRange span = EventTimeRange.of(request.query());
+    EventTimeRange range = EventTimeRange.of(request.query());
     Instant now = clock.instant();
-    if (span.isPast(now) && catchUp.failure() != null) {
+    if (range.isPast(now) && catchUp.failure() != null) {
       return CompletableFuture.failedStage(catchUp.failure());
     }
     Source<SwarmEvent, NotUsed> events =
         new VisibleEvents(swarm.visibility(request))
             .filterSwarmEvents(
-                span.isPast(now)
-                    ? pastEvents(span, filter)
-                    : liveEvents(span, filter, now, catchUp));
+                range.isPast(now)
+                    ? pastEvents(range, filter)
+                    : liveEvents(range, filter, now, catchUp));
     return CompletableFuture.completedFuture(
         respond(format(request), events.map(SwarmEvent::jsonLine)));
   }
 
-  private Source<SwarmEvent, NotUsed> pastEvents(EventTimeRange span, SwarmEventFilter filter) {
+  private Source<SwarmEvent, NotUsed> pastEvents(EventTimeRange range, SwarmEventFilter filter) {
     return swarm
-        .pastEvents(span.since().orElse(Instant.EPOCH), span.until().orElseThrow())
+        .pastEvents(range.since().orElse(Instant.EPOCH), range.until().orElseThrow())
         .filter(filter::includes);
   }
 
   private Source<SwarmEvent, NotUsed> liveEvents(
-      EventTimeRange span, SwarmEventFilter filter, Instant now, CatchUp catchUp) {
+      EventTimeRange range, SwarmEventFilter filter, Instant now, CatchUp catchUp) {
     Optional<Instant> since =
-        span.since()
-            .or(() -> span.until().isPresent() ? Optional.of(Instant.EPOCH) : Optional.empty());
+        range
+            .since()
+            .or(() -> range.until().isPresent() ? Optional.of(Instant.EPOCH) : Optional.empty());
     Source<SwarmEvent, NotUsed> events =
         (catchUp.failure() == null
                 ? swarm.follow(since)
                 : followWhenCaughtUp(since, catchUp.requestedAt()))
             .filter(filter::includes);
-    if (span.until().isEmpty()) {
+    if (range.until().isEmpty()) {
       return events;
     }
     Source<SwarmEvent, NotUsed> untilDeadline =
-        events.takeWithin(Duration.between(now, span.until().get()));
+        events.takeWithin(Duration.between(now, range.until().get()));
     if (catchUp.failure() != null) {
       return untilDeadline;
     }
@@ -168,7 +169,7 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
               sent.incrementAndGet();
               return event;
             })
-        .concatLazy(Source.lazySource(() -> pastEvents(span, filter).drop(sent.get())));
+        .concatLazy(Source.lazySource(() -> pastEvents(range, filter).drop(sent.get())));
   }
 
   /** Polls until this manager has caught up with the leader, then follows the swarm's events. */
@@ -176,7 +177,7 @@ public record EventsHandler(EngineProxy engineProxy, SwarmEvents swarm, Clock cl
       Optional<Instant> since, Instant requestedAt) {
     return Source.tick(POLL_INTERVAL, POLL_INTERVAL, requestedAt)
         .mapMaterializedValue(ignored -> NotUsed.getInstance())
-        .mapAsync(1, from -> swarm.catchUp().handle((caughtUp, failure) -> failure == null))
+        .mapAsync(1, tick -> swarm.catchUp().handle((caughtUp, failure) -> failure == null))
         .filter(caughtUp -> caughtUp)
         .take(1)
         .flatMapConcat(caughtUp -> swarm.follow(since.or(() -> Optional.of(requestedAt))));

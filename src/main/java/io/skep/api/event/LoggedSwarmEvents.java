@@ -74,7 +74,7 @@ public final class LoggedSwarmEvents implements SwarmEvents {
     Source<SwarmEvent, NotUsed> newEvents =
         Source.<QueuedEvent>queue(QUEUE_CAPACITY)
             .watchTermination((queue, done) -> follow(queue, done, started))
-            .mapConcat(change -> change.event().stream().toList());
+            .mapConcat(queued -> queued.event().stream().toList());
     return since
         .map(
             from ->

@@ -58,7 +58,8 @@ public final class ContainerNames {
         && local
             .find(nameOrId)
             .filter(other -> other.name().equals(nameOrId) && other.service().isEmpty())
-            .filter(other -> removesOrRenames || other.running() || successorOf(other).isEmpty())
+            .filter(
+                other -> removesOrRenames || other.running() || replacingService(other).isEmpty())
             .isPresent();
   }
 
@@ -112,13 +113,13 @@ public final class ContainerNames {
   }
 
   /** Returns the service that has replaced a Compose container of this host. */
-  Optional<String> successorOf(String nameOrId) {
+  Optional<String> replacingService(String nameOrId) {
     return view().isPresent() || isWorker()
-        ? local.find(nameOrId).flatMap(this::successorOf)
+        ? local.find(nameOrId).flatMap(this::replacingService)
         : Optional.empty();
   }
 
-  private Optional<String> successorOf(HostContainer old) {
+  private Optional<String> replacingService(HostContainer old) {
     return view()
         .map(view -> new ComposeStacks(view).replacingService(old))
         .orElseGet(

@@ -80,7 +80,7 @@ public record ContainerReferences(ContainerNames names) {
                   task.isPresent()
                       ? Optional.empty()
                       : names
-                          .successorOf(path.get(1))
+                          .replacingService(path.get(1))
                           .map(service -> replacedError(path.get(1), service)))
           .ifPresent(request::respondWith);
     }

@@ -108,7 +108,7 @@ public record TaskContainer(String name, String id, NodeId node, Task task) {
     return inSlot(view, requestedName)
         .or(
             () ->
-                ofAll(view, new ComposeStacks(view).tasksNamed(requestedName).stream())
+                ofAll(view, new ComposeStacks(view).tasksByContainerName(requestedName).stream())
                     .max(
                         Comparator.comparing(
                                 (TaskContainer each) ->

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 public final class TaskProxy {
   private static final int MAX_EXECS = 10_000;
 
-  private record Exec(String subject, String id) {}
+  private record Exec(String clientName, String id) {}
 
   /** The exec instances created through this manager, least recently used first. */
   private final SequencedMap<Exec, TaskContainer> execs = new LinkedHashMap<>(16, 0.75f, true);

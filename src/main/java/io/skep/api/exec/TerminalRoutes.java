@@ -57,7 +57,7 @@ public final class TerminalRoutes {
             request -> CompletableFuture.supplyAsync(() -> sendInput(request), blockingExecutor));
   }
 
-  private EngineUpstream engine(ApiRequest request) {
+  private EngineUpstream engineOfExec(ApiRequest request) {
     String id = request.variable("id");
     return tasks
         .engines()
@@ -70,7 +70,7 @@ public final class TerminalRoutes {
 
   private ApiResponse start(ApiRequest request) {
     String id = request.variable("id");
-    EngineUpstream engine = engine(request);
+    EngineUpstream engine = engineOfExec(request);
     try {
       Duplex terminal = engine.open();
       MessageInput output = upgrade(terminal, id);
@@ -138,7 +138,7 @@ public final class TerminalRoutes {
   }
 
   private ApiResponse sendInput(ApiRequest request) {
-    EngineUpstream engine = engine(request);
+    EngineUpstream engine = engineOfExec(request);
     Duplex terminal = openTerminals.get(request.variable("id"));
     if (terminal == null) {
       throw new ApiException(409, "the terminal is not open");

@@ -58,7 +58,7 @@ public record ExplainRoutes(ManagerGate gate, Executor diskExecutor) {
     SwarmView current = swarm.view().current();
     String id =
         new DisplayNames(current)
-            .newestTaskIn(nameOrId)
+            .newestTaskInSlot(nameOrId)
             .or(() -> TraceEndResolver.newestTask(current, nameOrId))
             .map(TaskId::value)
             .orElse(nameOrId);

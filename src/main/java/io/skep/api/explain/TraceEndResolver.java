@@ -63,7 +63,7 @@ record TraceEndResolver(SwarmView view) {
   }
 
   private TraceEnd find(String name) {
-    Optional<TaskId> slot = new DisplayNames(view).newestTaskIn(name);
+    Optional<TaskId> slot = new DisplayNames(view).newestTaskInSlot(name);
     if (slot.isPresent()) {
       return new TraceEnd.OfTask(slot.get());
     }

@@ -62,7 +62,7 @@ public final class AbandonedRequests {
             Access.MANAGER,
             request -> {
               request.discardBody();
-              add(request.identity().node(), request.parameter("id"));
+              add(request.identity().node(), request.pathParameter("id"));
               return CompletableFuture.completedFuture(ControlJson.ok(true));
             });
   }

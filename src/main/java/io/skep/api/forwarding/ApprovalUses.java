@@ -125,14 +125,14 @@ final class ApprovalUses {
   /** Records a use of the approval that is in the log but not yet in the access policy. */
   private void recordMissedUse(String id) {
     Optional<LoggedEvent> change =
-        isValid(id) ? findApprovedChange(id, approvalIndex(id)) : Optional.empty();
+        isValid(id) ? findApprovedChange(id, grantEventIndex(id)) : Optional.empty();
     change.ifPresent(found -> recordUse(id, found));
     if (change.isPresent() && isValid(id)) {
       throw new ApiException(503, "the use of the approval " + id + " cannot be recorded yet");
     }
   }
 
-  private long approvalIndex(String id) {
+  private long grantEventIndex(String id) {
     EntityEvents policy = history.eventsOf(EntityKind.ACCESS.persistenceId(Policy.ID));
     return policy
         .backwardsFrom(

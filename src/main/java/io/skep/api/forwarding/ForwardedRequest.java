@@ -110,16 +110,16 @@ public final class ForwardedRequest {
   CompletionStage<Outcome> send(
       InetSocketAddress leader, ApiRequest request, Map<String, String> extraHeaders) {
     boolean streams = isRead(request);
-    String call = instanceId + "-" + calls.incrementAndGet();
+    String callId = instanceId + "-" + calls.incrementAndGet();
     HttpRequest http =
-        toHttpRequest(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, call));
+        toHttpRequest(request).addHeader(RawHeader.create(AbandonedRequests.HEADER, callId));
     for (Map.Entry<String, String> header : extraHeaders.entrySet()) {
       http = http.addHeader(RawHeader.create(header.getKey(), header.getValue()));
     }
     CompletionStage<HttpResponse> response =
         streams ? client.stream(leader, http) : client.send(leader, http);
     AbandonedRequests.watch(
-        response.toCompletableFuture(), request.clientLeft(), () -> abandon(leader, call));
+        response.toCompletableFuture(), request.clientLeft(), () -> abandon(leader, callId));
     return response
         .thenCompose(leaderResponse -> toOutcome(leader, leaderResponse, streams))
         .exceptionally(failure -> failureOutcome(leader, failure));
@@ -129,9 +129,9 @@ public final class ForwardedRequest {
    * Notifies the leader that the client has disconnected. Uses a separate connection, because long
    * requests may occupy the whole pool. If the notice is lost, the leader just finishes the work.
    */
-  private void abandon(InetSocketAddress leader, String call) {
+  private void abandon(InetSocketAddress leader, String callId) {
     var _ =
-        client.stream(leader, AbandonedRequests.notice(call))
+        client.stream(leader, AbandonedRequests.notice(callId))
             .thenAccept(leaderResponse -> leaderResponse.discardEntityBytes(materializer));
   }
 

@@ -42,7 +42,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
   private final Managers managers;
   private final LiveView view;
   private final LeaderCommands commands; // accepts commands only on the leader
-  private final ForwardedRequest forwardedRequest; // sends requests to the leader
+  private final ForwardedRequest leaderRequests; // sends requests to the leader
   private final ReadIndexWait readIndexWait;
   private final Journal journal;
   private final Duration leaderTimeout;
@@ -57,7 +57,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
       Managers managers,
       LiveView view,
       LeaderCommands commands,
-      ForwardedRequest forwardedRequest,
+      ForwardedRequest leaderRequests,
       SwarmHistory history,
       ReadIndexWait readIndexWait,
       Journal journal,
@@ -65,14 +65,14 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
     this.managers = managers;
     this.view = view;
     this.commands = commands;
-    this.forwardedRequest = forwardedRequest;
+    this.leaderRequests = leaderRequests;
     this.readIndexWait = readIndexWait;
     this.journal = journal;
     this.leaderTimeout = leaderTimeout;
     this.leaderWait =
         new LeaderWaitBudget(this::hasOrExpectsLeader, leaderTimeout, System::nanoTime);
     ReadIndexQuery readIndexQuery =
-        new ReadIndexQuery(this::leader, forwardedRequest::queryLastIndex);
+        new ReadIndexQuery(this::leader, leaderRequests::queryLastIndex);
     this.linearizableReads =
         new LinearizableReads(
             journal::lastIndexIfLeader,
@@ -85,7 +85,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
             managers,
             view,
             commands,
-            forwardedRequest,
+            leaderRequests,
             this::address,
             history,
             journal,
@@ -193,7 +193,7 @@ public final class LeaderRoute implements LeaderClient, AutoCloseable {
 
   private CompletionStage<ForwardedRequest.Outcome> forwardRead(ApiRequest request) {
     return leader()
-        .map(address -> forwardedRequest.send(address, request, Map.of()))
+        .map(address -> leaderRequests.send(address, request, Map.of()))
         .orElseGet(() -> CompletableFuture.completedFuture(new ForwardedRequest.NotExecuted()));
   }
 

@@ -30,7 +30,7 @@ public record ActiveSwarm(
     IdSource ids,
     SecretDrivers secretDrivers,
     QueryPools queryPools,
-    Optional<FailedTaskOutput> lastOutput,
+    Optional<FailedTaskOutput> failedTaskOutput,
     AgentQuestions agents,
     LoginCheck loginCheck,
     TransferProgress progress) {

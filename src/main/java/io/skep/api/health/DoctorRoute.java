@@ -73,7 +73,7 @@ public record DoctorRoute(
           .checkLogGrowth(node.get(), visibility.canReadAllServices(request))
           .ifPresent(checks::add);
       if (visibility.canReadContainers(request) && Health.OK.equals(components.get("engine"))) {
-        sockets.checkMounts(runningContainers()).ifPresent(checks::add);
+        sockets.checkEngineSocketMounts(runningContainers()).ifPresent(checks::add);
       }
       checks.addAll(serviceChecks(visibility.unhealthyServices(request)));
       visibility

@@ -71,7 +71,7 @@ public final class Health {
   private SortedMap<String, String> knownStatuses() {
     SortedMap<String, String> statuses = new TreeMap<>(internalStatus.get());
     String swarm = membershipStatus();
-    statuses.put("swarm", swarm.equals(OK) ? statusInSwarm() : swarm);
+    statuses.put("swarm", swarm.equals(OK) ? statusSeenByManagers() : swarm);
     return statuses;
   }
 
@@ -147,7 +147,7 @@ public final class Health {
   }
 
   /** Checks whether the other managers consider this node down, which it cannot notice locally. */
-  private String statusInSwarm() {
+  private String statusSeenByManagers() {
     Optional<NodeId> self = lifecycle.localNodeId();
     return lifecycle
         .activeSwarm()

@@ -84,11 +84,11 @@ public final class ApiServer implements AutoCloseable {
    */
   public static ApiServer startPublic(
       ActorSystem<?> system, ListenAddress.Tcp address, Router routes) throws IOException {
-    EngineUpstream others = new NotFoundHandler();
+    EngineUpstream notFound = new NotFoundHandler();
     ApiServer server =
         new ApiServer(
-            RequestFilter.NONE, new ApiService(system, routes, others::oldestVersion), others);
-    server.listeners.add(Listener.openOnAnyAddress(address));
+            RequestFilter.NONE, new ApiService(system, routes, notFound::oldestVersion), notFound);
+    server.listeners.add(Listener.openWithoutLoopbackCheck(address));
     server.listeners.forEach(listener -> listener.start(server::serve));
     return server;
   }
@@ -111,7 +111,8 @@ public final class ApiServer implements AutoCloseable {
    */
   public ListenAddress addAuthenticatedPort(
       ListenAddress.Tcp address, @Nullable Supplier<Optional<SSLContext>> tls) throws IOException {
-    Listener listener = tls == null ? Listener.open(address) : Listener.openOnAnyAddress(address);
+    Listener listener =
+        tls == null ? Listener.open(address) : Listener.openWithoutLoopbackCheck(address);
     listeners.add(listener);
     listener.start(
         accepted ->

@@ -115,7 +115,7 @@ final class ClientConnection implements Runnable {
         new IncomingRequest(peer, head, input, client, new RequestBody(service.limits(), memory));
     try {
       quota.requireAdmitted(); // throws if the connection exceeded a limit when it was opened
-      PastQueryValidation.check(head.method(), request.target(), head.headers());
+      PastQueryValidation.rejectUnsupportedAsOf(head.method(), request.target(), head.headers());
       filter.apply(request);
       if (!request.principal().equals(peer.principal())) {
         authenticated = true; // the filter found credentials in the request
@@ -129,15 +129,15 @@ final class ClientConnection implements Runnable {
       proxyToEngine(request, request.engineOverride().orElse(engine));
       return true;
     } catch (ApiException refusal) {
-      request.ended(refusal.status());
+      request.notifyEnd(refusal.status());
       memory.close();
       refuse(refusal);
       return false;
     } catch (IOException broken) {
-      request.ended(0); // 0: no response was sent
+      request.notifyEnd(0); // 0: no response was sent
       throw broken;
     } catch (RuntimeException bug) {
-      request.ended(500);
+      request.notifyEnd(500);
       LOG.error("{} {} failed", head.method(), request.target().path(), bug);
       refuse(new ApiException(500, "internal error; see the daemon's log"));
       return false;
@@ -178,10 +178,10 @@ final class ClientConnection implements Runnable {
       quota.countWrite();
     }
     ApiResponse response = service.handle(request, clientInput);
-    request.ended(
+    request.notifyEnd(
         response.status(),
-        response.body() instanceof ApiResponse.InMemory(ByteString whole)
-            ? whole
+        response.body() instanceof ApiResponse.InMemory(ByteString bytes)
+            ? bytes
             : ByteString.emptyByteString());
     switch (response.body()) {
       case ApiResponse.Streamed streamed -> {

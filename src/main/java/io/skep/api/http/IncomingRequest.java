@@ -126,8 +126,8 @@ public final class IncomingRequest {
   }
 
   /** Sets the authenticated client, and drops its credentials so no Docker Engine sees them. */
-  public void actAs(Principal client) {
-    principal = client;
+  public void actAs(Principal authenticated) {
+    principal = authenticated;
     head = head.withHeaders(head.headers().without("authorization"::equals));
   }
 
@@ -233,7 +233,7 @@ public final class IncomingRequest {
   }
 
   /** Notifies the listeners that have not been notified yet. Thread-safe. */
-  void ended(int status, ByteString responseBody) {
+  void notifyEnd(int status, ByteString responseBody) {
     notifyListeners(listeners, status, responseBody);
     notifyListeners(endListeners, status, responseBody);
   }
@@ -252,8 +252,8 @@ public final class IncomingRequest {
     }
   }
 
-  void ended(int status) {
-    ended(status, ByteString.emptyByteString());
+  void notifyEnd(int status) {
+    notifyEnd(status, ByteString.emptyByteString());
   }
 
   Optional<EngineUpstream> engineOverride() {

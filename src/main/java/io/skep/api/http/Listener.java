@@ -65,10 +65,10 @@ final class Listener implements AutoCloseable {
       throw new IOException(
           "cannot listen on " + address + ": without TLS only a loopback address is served");
     }
-    return openOnAnyAddress(address);
+    return openWithoutLoopbackCheck(address);
   }
 
-  static Listener openOnAnyAddress(ListenAddress.Tcp address) throws IOException {
+  static Listener openWithoutLoopbackCheck(ListenAddress.Tcp address) throws IOException {
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {
       channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);

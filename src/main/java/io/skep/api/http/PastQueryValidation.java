@@ -44,7 +44,7 @@ final class PastQueryValidation {
 
   private PastQueryValidation() {}
 
-  static void check(String method, RequestTarget target, Headers headers) {
+  static void rejectUnsupportedAsOf(String method, RequestTarget target, Headers headers) {
     String path = target.path();
     if (EXEMPT_PATHS.contains(path) || AsOf.of(Query.parse(target.rawQuery()), headers).isEmpty()) {
       return;

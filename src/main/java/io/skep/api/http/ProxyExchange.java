@@ -104,7 +104,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
       server.duplex().close();
       client.close();
     } finally {
-      incoming.ended(0); // Status 0 (no response), for the listeners not yet notified.
+      incoming.notifyEnd(0); // Status 0 (no response), for the listeners not yet notified.
       connectionUse.complete(ConnectionUse.CLOSE);
       ended.complete(null);
       closeAsNeeded();
@@ -148,7 +148,7 @@ final class ProxyExchange implements ResponseInProgress, Runnable {
     if (incoming.hasEndListeners()) {
       LastLine last = new LastLine(); // The listeners get only the body's last line.
       server.input().copyBody(framing, client, last);
-      incoming.ended(head.status(), last.bytes());
+      incoming.notifyEnd(head.status(), last.bytes());
     } else {
       server.input().copyBody(framing, client);
     }

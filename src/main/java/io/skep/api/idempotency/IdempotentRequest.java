@@ -136,8 +136,10 @@ final class IdempotentRequest {
   private CompletionStage<ApiResponse> recover(Handler handler) {
     return CompletableFuture.supplyAsync(this::responseFromLog, DISK_EXECUTOR)
         .thenCompose(
-            effect ->
-                effect.isPresent() ? recordResponse(effect.get()) : runHandler(handler, true));
+            recovered ->
+                recovered.isPresent()
+                    ? recordResponse(recovered.get())
+                    : runHandler(handler, true));
   }
 
   /**
@@ -189,7 +191,7 @@ final class IdempotentRequest {
   }
 
   private CompletionStage<ApiResponse> recordResponse(ApiResponse response) {
-    if (!(response.body() instanceof ApiResponse.InMemory whole)) {
+    if (!(response.body() instanceof ApiResponse.InMemory buffered)) {
       throw new IllegalStateException(request.path() + " answers a stream; it takes no key");
     }
     AnswerRequest command =
@@ -197,7 +199,7 @@ final class IdempotentRequest {
             new Answer(
                 response.status(),
                 response.contentType().orElse(null),
-                whole.bytes().utf8String()));
+                buffered.bytes().utf8String()));
     return swarm
         .commands()
         .idempotentRequest(id, command, ErrorResponses.commandMeta(request))

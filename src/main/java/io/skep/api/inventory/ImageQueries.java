@@ -50,15 +50,15 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
   }
 
   /** Returns an answer for each query, or an empty list if an older leader lacks the route. */
-  public CompletionStage<List<AgentAnswer>> ask(List<NodeQuery> all) {
-    if (all.isEmpty()) {
+  public CompletionStage<List<AgentAnswer>> ask(List<NodeQuery> queries) {
+    if (queries.isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
     return InternalRequest.call(
             swarm,
             principal,
             IMAGES_PATH,
-            new Batch(all),
+            new Batch(queries),
             request -> queryAgents(swarm, request),
             Answers.class)
         .thenApply(Answers::all)
@@ -83,10 +83,10 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
   }
 
   private static CompletionStage<ApiResponse> listTransfers(ActiveSwarm swarm) {
-    List<Transfer> all = new ArrayList<>();
+    List<Transfer> transfers = new ArrayList<>();
     for (TransferProgress.Progress progress : swarm.progress().transfers()) {
       if (progress.cargo() instanceof ImageCargo(PinnedImage image)) {
-        all.add(
+        transfers.add(
             new Transfer(
                 image,
                 progress.from(),
@@ -95,7 +95,7 @@ public record ImageQueries(ActiveSwarm swarm, Principal principal) {
                 progress.totalBytes()));
       }
     }
-    return CompletableFuture.completedStage(InternalRequest.response(new Transfers(all)));
+    return CompletableFuture.completedStage(InternalRequest.response(new Transfers(transfers)));
   }
 
   private static CompletionStage<ApiResponse> queryAgents(ActiveSwarm swarm, ApiRequest request) {

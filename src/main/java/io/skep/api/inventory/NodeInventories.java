@@ -39,7 +39,7 @@ public record NodeInventories(ManagerGate gate) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "inventory";
   private static final Duration AGENT_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_RETRIES = 6;
-  private static final Executor RETRY_DELAY =
+  private static final Executor AFTER_RETRY_DELAY =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
   /** The answers by node id. Nodes whose release does not support the query have no entry. */
@@ -121,7 +121,7 @@ public record NodeInventories(ManagerGate gate) {
         .thenCompose(
             answer ->
                 retries > 0 && answer.equals(Optional.of(AgentAnswer.Unable.NOT_CONNECTED))
-                    ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
+                    ? CompletableFuture.runAsync(() -> {}, AFTER_RETRY_DELAY)
                         .thenCompose(_ -> askAgent(attempt, retries - 1))
                     : CompletableFuture.completedStage(
                         answer.orElse(new AgentAnswer.Unable("it does not answer"))));

@@ -98,17 +98,17 @@ final class GoNames {
 
   private GoNames() {}
 
-  static String of(Class<?> record) {
+  static String goType(Class<?> record) {
     String known = TYPES.get(record);
     return known == null ? "swarm." + record.getSimpleName() : known;
   }
 
   static String unqualified(Class<?> record) {
-    String name = of(record);
+    String name = goType(record);
     return name.substring(name.indexOf('.') + 1);
   }
 
-  static String of(RecordComponent field) {
+  static String goType(RecordComponent field) {
     String fieldName = field.getName();
     String named =
         NAMED_FIELD_TYPES.get(field.getDeclaringRecord().getSimpleName() + "." + fieldName);
@@ -116,12 +116,12 @@ final class GoNames {
       return named;
     }
     if (isInteger(field.getType())) {
-      return isFileMode(field) ? "fs.FileMode" : integer(fieldName, field.getDeclaringRecord());
+      return isFileMode(field) ? "fs.FileMode" : integerType(fieldName, field.getDeclaringRecord());
     }
-    return of(field.getGenericType());
+    return goType(field.getGenericType());
   }
 
-  private static String integer(String name, Class<?> owner) {
+  private static String integerType(String name, Class<?> owner) {
     if (UINT32_FIELDS.contains(name)) {
       return "uint32";
     }
@@ -135,12 +135,12 @@ final class GoNames {
   }
 
   /** The Go type of a value that is not an integer. */
-  static String of(Type type) {
+  static String goType(Type type) {
     if (type instanceof ParameterizedType generic) {
       Type[] arguments = generic.getActualTypeArguments();
       return generic.getRawType() == List.class
-          ? "[]" + of(arguments[0])
-          : generic.getRawType() == Map.class ? "map[string]" + of(arguments[1]) : "struct";
+          ? "[]" + goType(arguments[0])
+          : generic.getRawType() == Map.class ? "map[string]" + goType(arguments[1]) : "struct";
     }
     if (type == String.class) {
       return "string";
@@ -148,7 +148,7 @@ final class GoNames {
     if (type == boolean.class || type == Boolean.class) {
       return "bool";
     }
-    return type == double.class ? "float32" : type instanceof Class<?> c ? of(c) : "struct";
+    return type == double.class ? "float32" : type instanceof Class<?> c ? goType(c) : "struct";
   }
 
   static boolean isInteger(Class<?> type) {

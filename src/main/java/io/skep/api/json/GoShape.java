@@ -75,7 +75,7 @@ final class GoShape {
 
   private static ObjectNode object(JsonNode node, Class<?> type, Position position) {
     if (!node.isObject()) {
-      throw typeError(node, GoNames.of(type), position);
+      throw typeError(node, GoNames.goType(type), position);
     }
     Map<String, Field> fields = FIELDS.computeIfAbsent(type, GoShape::fields);
     ObjectNode normalized = NODES.objectNode();
@@ -91,9 +91,9 @@ final class GoShape {
 
   private static JsonNode field(JsonNode node, RecordComponent component, Position position) {
     return GoNames.isInteger(component.getType())
-        ? integer(node, GoNames.of(component), position)
+        ? integer(node, GoNames.goType(component), position)
         : component.getType() == String.class
-            ? text(node, GoNames.of(component), position)
+            ? text(node, GoNames.goType(component), position)
             : value(node, component.getGenericType(), position);
   }
 
@@ -124,7 +124,7 @@ final class GoShape {
 
   private static JsonNode list(JsonNode node, Type element, Type containerType, Position position) {
     if (!node.isArray()) {
-      throw typeError(node, GoNames.of(containerType), position);
+      throw typeError(node, GoNames.goType(containerType), position);
     }
     ArrayNode normalized = NODES.arrayNode(node.size());
     for (JsonNode item : node) {
@@ -142,7 +142,7 @@ final class GoShape {
 
   private static JsonNode map(JsonNode node, Type containerType, Position position) {
     if (!node.isObject()) {
-      throw typeError(node, GoNames.of(containerType), position);
+      throw typeError(node, GoNames.goType(containerType), position);
     }
     ObjectNode normalized = NODES.objectNode();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
@@ -175,10 +175,10 @@ final class GoShape {
 
   private static ApiException typeError(JsonNode node, String goType, Position position) {
     // Go's message quotes a number only if the target type is numeric too.
-    boolean numeric = !goType.equals("string") && !goType.equals("bool");
+    boolean mayBeNumeric = !goType.equals("string") && !goType.equals("bool");
     String kind =
         node.isNumber()
-            ? numeric
+            ? mayBeNumeric
                     && (!goType.contains(".") || goType.equals("time.Duration"))
                     && !goType.contains("[")
                 ? "number " + node.asText()

@@ -73,7 +73,7 @@ public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
     }
     NodeId from =
         node.isEmpty()
-            ? orHttpError(moveRequest.selection(view)::sourceNode)
+            ? orHttpError(moveRequest.selection(view)::nodeWithData)
             : ObjectLookup.node(view, node).id();
     return computePlan(swarm, request, from, moveRequest)
         .thenApply(plan -> ApiResponse.json(200, MoveJson.plan(plan.from(), plan.entries())));
@@ -127,12 +127,12 @@ public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
                 surveyVolumes(swarm, plan, from)
                     .thenCombine(
                         findHostPaths(swarm, plan),
-                        (found, paths) ->
+                        (byNode, paths) ->
                             pools.submit(
                                 QueryPools.Kind.PLANS,
                                 request,
                                 () ->
-                                    new ComputedPlan(plan.host(from), plan.entries(found, paths))))
+                                    new ComputedPlan(plan.host(from), plan.entries(byNode, paths))))
                     .thenCompose(planned -> planned));
   }
 
@@ -143,7 +143,8 @@ public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
         swarm,
         plan.candidates().stream().filter(_ -> !query.hasNoCriteria()),
         _ -> new AgentQuestion.ReadInventory(query),
-        answer -> answer instanceof AgentAnswer.Found(Inventory found) ? found.paths() : List.of());
+        answer ->
+            answer instanceof AgentAnswer.Found(Inventory byNode) ? byNode.paths() : List.of());
   }
 
   private static CompletionStage<Map<NodeId, VolumeSurvey>> surveyVolumes(
@@ -167,16 +168,16 @@ public record MovePlanRoutes(ManagerGate gate, Idempotency idempotency) {
       Stream<NodeId> nodes,
       Function<NodeId, AgentQuestion> question,
       Function<AgentAnswer, T> extract) {
-    Map<NodeId, T> found = new ConcurrentHashMap<>();
+    Map<NodeId, T> byNode = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             nodes
                 .map(
                     node ->
                         NodeInventories.askAgent(swarm, node, question.apply(node), AGENT_TIMEOUT)
-                            .thenAccept(answer -> found.put(node, extract.apply(answer)))
+                            .thenAccept(answer -> byNode.put(node, extract.apply(answer)))
                             .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> found);
+        .thenApply(_ -> byNode);
   }
 
   private static VolumeSurvey toSurvey(AgentAnswer answer) {

@@ -37,7 +37,7 @@ final class ContainerDescription {
   static ObjectNode settings(JsonNode endpoint) {
     ObjectNode settings = endpoint.deepCopy();
     settings.retain("IPAMConfig", "Links", "DriverOpts", "GwPriority");
-    showAliases(settings);
+    unstashAliases(settings);
     return settings;
   }
 
@@ -64,10 +64,10 @@ final class ContainerDescription {
     if (network.overlay()) {
       endpoint.put("Gateway", "").put("IPv6Gateway", "");
     }
-    showAliases(endpoint);
+    unstashAliases(endpoint);
   }
 
-  private static void showAliases(ObjectNode endpoint) {
+  private static void unstashAliases(ObjectNode endpoint) {
     if (endpoint.get("DriverOpts") instanceof ObjectNode options
         && options.has(EndpointOptions.ALIASES)) {
       List<String> aliases =
@@ -112,7 +112,7 @@ final class ContainerDescription {
         backingNetworks.stream()
             .flatMap(each -> each.legacyDnsAddresses().stream())
             .collect(Collectors.toSet());
-    if (!NodeResolver.addressOf(labels, dns, legacyDnsAddresses).isEmpty()) {
+    if (!NodeResolver.skepServerIn(labels, dns, legacyDnsAddresses).isEmpty()) {
       ObjectNode host = container.withObjectProperty("HostConfig");
       List<String> userServers = NodeResolver.userServers(labels);
       userServers.stream().map(StrictFields::displayedServer).forEach(host.putArray("Dns")::add);

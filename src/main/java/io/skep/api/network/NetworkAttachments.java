@@ -211,7 +211,7 @@ final class NetworkAttachments {
                         : inspectContainer(request)
                             .thenCompose(it -> disconnect(request, backing.get(), it))
                     : findSwarmNetwork.apply(nameOrId).isPresent()
-                        ? inspectContainer(request).thenApply(existing -> notConnected(nameOrId))
+                        ? inspectContainer(request).thenApply(existing -> throwNotFound(nameOrId))
                         : localNetworks.forward(request))
         .thenCompose(response -> syncGateway(request, response));
   }
@@ -267,7 +267,7 @@ final class NetworkAttachments {
                     : localNetworks.disconnect(request, backing.name(), request.json()));
   }
 
-  private static ApiResponse notConnected(String network) {
+  private static ApiResponse throwNotFound(String network) {
     throw notFound(network);
   }
 

@@ -72,12 +72,13 @@ final class NetworkList implements Handler {
         .map(swarm -> swarm.view().current().shared())
         .ifPresentOrElse(
             shared -> addSwarmNetworks(all, shared, filter, backingBySwarmId, request),
-            () -> addLocal(all, backingBySwarmId.values(), request));
-    addLocal(all, engineOnly, request);
+            () -> addReadableLocal(all, backingBySwarmId.values(), request));
+    addReadableLocal(all, engineOnly, request);
     return all;
   }
 
-  private static void addLocal(ArrayNode all, Iterable<JsonNode> networks, ApiRequest request) {
+  private static void addReadableLocal(
+      ArrayNode all, Iterable<JsonNode> networks, ApiRequest request) {
     for (JsonNode network : networks) {
       Map<String, String> labels = new HashMap<>();
       network.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));

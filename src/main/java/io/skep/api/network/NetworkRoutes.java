@@ -86,7 +86,7 @@ public final class NetworkRoutes {
 
   /** Serves requests for a past state with swarm networks only, since engines keep no history. */
   private Handler withAsOf(ViewHandler past, Handler current) {
-    Handler ofView = LimitedReads.filteredRead(gate, gate.withView(past));
+    Handler ofView = LimitedReads.localIfRestricted(gate, gate.withView(past));
     return request ->
         AsOf.of(request.query(), request.headers()).isPresent()
             ? ofView.handle(request)

@@ -31,7 +31,7 @@ final class OverlayDetails {
     topology.nodes().forEach(node -> nodes.put(node.id(), node));
   }
 
-  private List<TaskEndpoint> members() {
+  private List<TaskEndpoint> tasksInNetwork() {
     return topology.tasks().stream().filter(task -> task.addresses().containsKey(network)).toList();
   }
 
@@ -44,7 +44,7 @@ final class OverlayDetails {
           .filter(node -> !node.down())
           .forEach(node -> peersById.put(node.id(), node));
     }
-    for (TaskEndpoint task : members()) {
+    for (TaskEndpoint task : tasksInNetwork()) {
       Peer node = nodes.get(task.node());
       if (node != null) {
         peersById.put(node.id(), node);
@@ -92,7 +92,7 @@ final class OverlayDetails {
 
   private ArrayNode tasksOf(String service) {
     ArrayNode tasks = Json.object().putArray("Tasks");
-    members().stream()
+    tasksInNetwork().stream()
         .filter(task -> task.service().equals(service) && task.ready())
         .forEach(task -> tasks.add(task(task)));
     return tasks;

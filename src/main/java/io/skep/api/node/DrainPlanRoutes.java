@@ -87,7 +87,7 @@ public record DrainPlanRoutes(ManagerGate gate) {
                 }
                 if (move.kind() == Forecast.Action.Kind.START) {
                   ObjectNode start = effects.withObject("/moves/" + i);
-                  VolumeWaits.ofReplacement(view, node, id, move.slot())
+                  VolumeWaits.replacementWaitReason(view, node, id, move.slot())
                       .ifPresent(why -> start.put("warning", why));
                 }
               }
@@ -97,9 +97,9 @@ public record DrainPlanRoutes(ManagerGate gate) {
                       .put("staysWithData", forecast.waitsForDataNode(id)));
             });
     List<DrainConflict> conflicts = DrainConflict.of(view, node); // deployments in progress
-    List<String> statefulInDeployments =
+    List<String> losingDataInDeployments =
         conflicts.stream().flatMap(each -> each.servicesLosingData().stream()).toList();
-    DrainDataRule.servicesLeavingData(view, node, forecast, statefulInDeployments)
+    DrainDataRule.servicesLeavingData(view, node, forecast, losingDataInDeployments)
         .forEach(json.putArray("leavesData")::add);
     for (DrainConflict each : conflicts) {
       ObjectNode deployment =

@@ -56,7 +56,9 @@ public record OutputRoutes(ManagerGate gate, Executor blockingExecutor) {
     SwarmView view = swarm.view().current();
 
     FailedTaskOutput output =
-        swarm.lastOutput().orElseThrow(() -> new ApiException(UNAVAILABLE, ManagerGate.NO_MANAGER));
+        swarm
+            .failedTaskOutput()
+            .orElseThrow(() -> new ApiException(UNAVAILABLE, ManagerGate.NO_MANAGER));
     return CompletableFuture.supplyAsync(
         () -> {
           try {

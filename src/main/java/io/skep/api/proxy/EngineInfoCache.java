@@ -121,10 +121,11 @@ final class EngineInfoCache {
   private CompletionStage<EngineFacts> completeAndCache(EngineFacts ping) {
     CacheEntry last = cached.get();
     long now = System.nanoTime();
-    EngineFacts assumed = ping.withOldestVersion(last.facts().oldestVersion());
-    if (assumed.equals(last.facts()) && now - last.versionCheckedAt() < MIN_VERSION_TTL_NANOS) {
-      cached.set(new CacheEntry(assumed, now, last.versionCheckedAt()));
-      return CompletableFuture.completedStage(assumed);
+    EngineFacts withCachedMinimum = ping.withOldestVersion(last.facts().oldestVersion());
+    if (withCachedMinimum.equals(last.facts())
+        && now - last.versionCheckedAt() < MIN_VERSION_TTL_NANOS) {
+      cached.set(new CacheEntry(withCachedMinimum, now, last.versionCheckedAt()));
+      return CompletableFuture.completedStage(withCachedMinimum);
     }
     return client
         .get("/version")

@@ -64,7 +64,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
       return head;
     }
     String image = String.join("/", path.subList(1, path.size() - 1));
-    if (!engineProxy.logins().mayBeUsedFor(image)) {
+    if (!engineProxy.logins().allowsNodeLogin(image)) {
       return head;
     }
     String login = selectLogin(image, head.headers().value(AUTH_HEADER).orElse(""));
@@ -83,7 +83,8 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
               clientLogin,
               login ->
                   Map.entry(
-                      login, logins.mayBeUsedFor(image) && check(image, login) == Verdict.REFUSED),
+                      login,
+                      logins.allowsNodeLogin(image) && check(image, login) == Verdict.REFUSED),
               Map.Entry::getValue)
           .result()
           .getKey();
@@ -114,7 +115,7 @@ public final class RegistryLookup implements RegistryEngine, LoginCheck {
   }
 
   @Override
-  public Optional<JsonNode> describe(String image, String login) {
+  public Optional<JsonNode> fetchDistribution(String image, String login) {
     try {
       EngineClient.Response response = await(send(image, login), LOOKUP_TIMEOUT_SECONDS);
       return response.head().status() == 200

@@ -50,10 +50,10 @@ final class VolumePruning implements Handler {
 
   @Override
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
-    List<String> all = request.filters(400).get("all"); // 400: the status if malformed
+    List<String> allFilter = request.filters(400).get("all"); // 400: the status if malformed
     boolean includeNamed =
         engineProxy.responseVersion(request).compareTo(ALL_FILTER_VERSION) < 0
-            || (all != null && TRUE.containsAll(all));
+            || (allFilter != null && TRUE.containsAll(allFilter));
     return neededVolumes
         .apply(includeNamed)
         .thenCompose(

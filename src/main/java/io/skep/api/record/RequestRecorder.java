@@ -37,18 +37,18 @@ public final class RequestRecorder {
   private final RequestLog log;
   private final SwarmLifecycle lifecycle;
   private final SubjectResolver subjects;
-  private final Function<String, Optional<Principal>> sessions;
+  private final Function<String, Optional<Principal>> userOfToken;
   private final IdSource ids = new IdSource(new SecureRandom());
 
   public RequestRecorder(
       RequestLog log,
       SwarmLifecycle lifecycle,
       EngineProxy engine,
-      Function<String, Optional<Principal>> sessions) {
+      Function<String, Optional<Principal>> userOfToken) {
     this.log = log;
     this.lifecycle = lifecycle;
     this.subjects = new SubjectResolver(engine, lifecycle);
-    this.sessions = sessions;
+    this.userOfToken = userOfToken;
   }
 
   /** Waits for this node's pending records to reach the log, before a client reads the log. */
@@ -153,7 +153,7 @@ public final class RequestRecorder {
       case "join tokens" -> recordKeyRead(record, json.path("JoinTokens").valueStream());
       case "unlock key" -> recordKeyRead(record, Stream.of(json.path("UnlockKey")));
       case "dashboard" ->
-          sessions
+          userOfToken
               .apply(json.path("token").asText(""))
               .ifPresent(user -> log.add(description.build(user, status)));
       default -> log.add(record);

@@ -11,7 +11,7 @@ public final class LimitedReads {
   private LimitedReads() {}
 
   /** Wraps a read handler, so that only unrestricted clients' requests may be forwarded. */
-  public static Handler filteredRead(ManagerGate gate, Handler handler) {
+  public static Handler localIfRestricted(ManagerGate gate, Handler handler) {
     Handler forwardable = gate.consistentRead(handler);
     Handler localOnly = gate.onThisNode(handler);
     return request -> (request.isRestricted() ? localOnly : forwardable).handle(request);

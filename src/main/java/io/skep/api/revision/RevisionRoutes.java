@@ -63,9 +63,9 @@ public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor
             gate.onLeader(idempotency.oncePerKey(this::rollBack)));
   }
 
-  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> source) {
+  private CompletionStage<ApiResponse> list(ApiRequest request, Supplier<SwarmView> viewSupplier) {
     ActiveSwarm swarm = gate.activeSwarm();
-    SwarmView view = source.get();
+    SwarmView view = viewSupplier.get();
     String nameOrId = request.variable("id");
     Optional<PageQuery> pageQuery = PageQuery.of(request.query());
     return CompletableFuture.supplyAsync(
@@ -118,19 +118,19 @@ public record RevisionRoutes(ManagerGate gate, Idempotency idempotency, Executor
             SecretMasking.unlessRevealed(request.query().flag("reveal")));
     Predicate<Revision> readable =
         each -> visibility.permissions().canSeeObject(Kind.SERVICE, each.spec().labels());
-    Iterator<ObjectNode> lines =
+    Iterator<ObjectNode> entries =
         page.entries()
-            .filter(line -> readable.test(line.revision()))
+            .filter(entry -> readable.test(entry.revision()))
             .map(
-                line ->
+                entry ->
                     RevisionJson.of(
-                        line,
-                        Optional.ofNullable(line.before()).filter(readable).orElse(null),
+                        entry,
+                        Optional.ofNullable(entry.before()).filter(readable).orElse(null),
                         revisions.newest(),
                         differ))
             .iterator();
     return lookup.withPreviousIds(
-        new HistoryLists(diskExecutor).objectWithArray(json, "revisions", lines),
+        new HistoryLists(diskExecutor).objectWithArray(json, "revisions", entries),
         found,
         nameOrId,
         each -> visibility.canSeeAnyEventOf(each.persistenceId()));

@@ -133,7 +133,7 @@ public final class RunLeaderRequests {
         new ContainerEntered(
             "run",
             task.serviceName() + "." + task.slot() + "." + id,
-            OneOffNames.originService(task.serviceId()).value(), // the service that it was run from
+            OneOffNames.realServiceId(task.serviceId()).value(), // the service that it was run from
             creation.request().cmd(),
             creation.request().details(),
             id.value(),

@@ -64,7 +64,7 @@ public final class RunRoutes {
   public void addTo(Router.Builder routes) {
     routes
         .post("/skep/v1/services/{id}/run", blocking(this::run))
-        .post(RUN_PATH + "input", blocking(this::input))
+        .post(RUN_PATH + "input", blocking(this::writeInput))
         .post(RUN_PATH + "resize", blocking(this::resize))
         .post(RUN_PATH + "signal", blocking(this::signal));
   }
@@ -121,7 +121,7 @@ public final class RunRoutes {
   }
 
   private RunSession awaitPlacement(RunTask task, RunRequest runRequest) {
-    RunTask.await(
+    RunTask.pollUntil(
         PLACEMENT_TIMEOUT,
         () -> task.hasReached(TaskState.ASSIGNED) || (task.current().isPresent() && task.isOver()));
     Task current = task.current().orElse(null);
@@ -151,17 +151,17 @@ public final class RunRoutes {
     return session;
   }
 
-  private ApiResponse input(ApiRequest request) {
+  private ApiResponse writeInput(ApiRequest request) {
     session(request).writeInput(request.body(), request.query().flag("close"));
     return ApiResponse.empty(204);
   }
 
   private ApiResponse resize(ApiRequest request) {
-    session(request).resize(size(request, "h"), size(request, "w"));
+    session(request).resize(consoleSize(request, "h"), consoleSize(request, "w"));
     return ApiResponse.empty(204);
   }
 
-  private static long size(ApiRequest request, String name) {
+  private static long consoleSize(ApiRequest request, String name) {
     return BoundedNumber.of(request.query(), name, 0, RunRequest.MAX_CONSOLE_SIZE)
         .orElseThrow(
             () -> new ApiException(400, name + ": missing (expected: a number of characters)"));

@@ -65,7 +65,7 @@ final class RunSession {
               it ->
                   new LocalData(task.view())
                           .retainedVolumes()
-                          .namesForSlot(OneOffNames.originName(it.serviceName()), it.slot())
+                          .namesForSlot(OneOffNames.realServiceName(it.serviceName()), it.slot())
                           .stream())
           .forEach(
               volume ->
@@ -93,7 +93,7 @@ final class RunSession {
                 : outcome);
       }
       // Stay connected until the task stops, or the command would see a normal end of input.
-      RunTask.await(STREAM_TIMEOUT, task::isOver);
+      RunTask.pollUntil(STREAM_TIMEOUT, task::isOver);
     } finally {
       disconnect();
     }
@@ -110,7 +110,7 @@ final class RunSession {
         if (e.status() < 500 || System.nanoTime() - since > STREAM_TIMEOUT.toNanos()) {
           throw new ApiException(e.status(), "the command was not started: " + e.message());
         }
-        RunTask.await(POLL_INTERVAL, () -> isOver(client));
+        RunTask.pollUntil(POLL_INTERVAL, () -> isOver(client));
       }
     }
     return !isOver(client);
@@ -139,7 +139,7 @@ final class RunSession {
   /** Waits for a state. If that is slow, reports the task's error or else the default reason. */
   private void awaitState(RunStream client, TaskState state, String defaultReason) {
     String lastReason = "";
-    while (!RunTask.await(NOTICE_DELAY, () -> isOver(client) || task.hasReached(state))) {
+    while (!RunTask.pollUntil(NOTICE_DELAY, () -> isOver(client) || task.hasReached(state))) {
       String reason = task.current().map(it -> it.status().err()).orElse(defaultReason);
       if (!reason.isEmpty() && !reason.equals(lastReason)) {
         client.sendNotice("waiting for " + node + ": " + reason);
@@ -155,9 +155,9 @@ final class RunSession {
       OutputCopier copier = Objects.requireNonNull(output);
       sendSize();
       if (!copier.hasEnded()) {
-        RunTask.await(
+        RunTask.pollUntil(
             POLL_INTERVAL, () -> isOver(client) || copier.hasEnded() || !unsentSize().isEmpty());
-      } else if (!RunTask.await(POLL_INTERVAL, () -> isOver(client))) {
+      } else if (!RunTask.pollUntil(POLL_INTERVAL, () -> isOver(client))) {
         outputEndedEarly = true;
         reconnect(client, copier);
       }
@@ -167,7 +167,7 @@ final class RunSession {
         task.outcome().map(RunOutcome::exitCode).isPresent() ? STREAM_TIMEOUT : Duration.ZERO;
     boolean done;
     do {
-      done = RunTask.await(timeout, () -> last.hasEnded() || client.isClosed());
+      done = RunTask.pollUntil(timeout, () -> last.hasEnded() || client.isClosed());
     } while (!done && !timeout.isZero() && !last.isSilentFor(timeout));
     if (!last.endedCleanly() || (outputEndedEarly && outlivedOutput(last))) {
       streamsIncomplete = true;

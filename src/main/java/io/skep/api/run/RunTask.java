@@ -67,7 +67,7 @@ final class RunTask implements AutoCloseable {
     return outcome().isPresent();
   }
 
-  static boolean await(Duration timeout, BooleanSupplier condition) {
+  static boolean pollUntil(Duration timeout, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > timeout.toNanos()) {

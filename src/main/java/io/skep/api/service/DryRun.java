@@ -137,11 +137,12 @@ public final class DryRun {
     ObjectNode revision = json.putObject("revision");
     revision.put("from", before == null ? 0 : before.revision());
     revision.put("to", before == null ? 1 : Math.min(after.revision(), before.revision() + 1));
-    ServiceSpec old = before == null ? null : before.spec();
-    JsonNode from = old == null ? JsonNodeFactory.instance.objectNode() : DockerMapper.tree(old);
+    ServiceSpec specBefore = before == null ? null : before.spec();
+    JsonNode from =
+        specBefore == null ? JsonNodeFactory.instance.objectNode() : DockerMapper.tree(specBefore);
     JsonNode to = DockerMapper.tree(after.spec());
     json.set("changes", SpecDiff.of(from, to));
-    if (old != null) {
+    if (specBefore != null) {
       List<Difference> differences = Differences.of(masking, view).between(from, to);
       json.put("told", Difference.summary(differences)); // The changes in one line, for people.
       json.set("differences", Difference.json(differences));

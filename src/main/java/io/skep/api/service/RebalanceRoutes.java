@@ -51,7 +51,7 @@ public record RebalanceRoutes(ManagerGate gate) {
   private ApiResponse rebalance(ApiRequest request) {
     ActiveSwarm swarm = gate.activeSwarm();
     SwarmView initialView = swarm.view().current();
-    List<ServiceId> requested =
+    List<ServiceId> namedServices =
         request
             .json()
             .path("services")
@@ -66,12 +66,13 @@ public record RebalanceRoutes(ManagerGate gate) {
     ObjectNode skipped = result.putObject("skipped");
     SwarmView view = initialView;
     for (ServiceId id :
-        requested.isEmpty()
+        namedServices.isEmpty()
             ? allowedServices(initialView, request.json().path(ALLOWED_SERVICES_FIELD))
-            : requested) {
+            : namedServices) {
       request.requireConnected();
       Service service = initialView.service(id).orElseThrow().value();
-      Optional<String> skipReason = Rebalancing.skipReason(initialView, id, !requested.isEmpty());
+      Optional<String> skipReason =
+          Rebalancing.skipReason(initialView, id, !namedServices.isEmpty());
       ForecastBudget budget = swarm.queryPools().planBudget(request);
       Rebalancing plan =
           skipReason.isPresent()

@@ -150,7 +150,7 @@ public final class ServiceChanges {
   }
 
   private static ApiResponse response(
-      ActiveSwarm swarm, SwarmView before, ServiceWrite write, List<String> loginWarnings) {
+      ActiveSwarm swarm, SwarmView viewBefore, ServiceWrite write, List<String> loginWarnings) {
     if (write.command() instanceof CreateService create) {
       var warnings =
           ServiceWarnings.of(swarm, create.spec(), AutomationNotices.forCreate(create.spec()));
@@ -158,9 +158,9 @@ public final class ServiceChanges {
     }
     if (write.command() instanceof UpdateService update) {
       var notices = new ArrayList<>(loginWarnings);
-      Service old = Objects.requireNonNull(write.old());
-      notices.addAll(AutomationNotices.forUpdate(old, update));
-      notices.addAll(DataRisks.updateWarnings(before, old.spec(), update.spec()));
+      Service oldService = Objects.requireNonNull(write.old());
+      notices.addAll(AutomationNotices.forUpdate(oldService, update));
+      notices.addAll(DataRisks.dataLossWarnings(viewBefore, oldService.spec(), update.spec()));
       return ApiResponse.json(200, new Updated(ServiceWarnings.of(swarm, update.spec(), notices)));
     }
     return updateResponse();

@@ -45,9 +45,9 @@ public final class ServiceJson {
     Service service = entry.value();
     json.writeStartObject();
     MetaJson.write(json, id.value(), entry.index(), service.createdAt(), service.updatedAt());
-    json.writeObjectField("Spec", StrictFields.asInDockerApi(spec));
+    json.writeObjectField("Spec", StrictFields.parsableByClients(spec));
     if (service.previousSpec() != null) {
-      json.writeObjectField("PreviousSpec", StrictFields.asInDockerApi(service.previousSpec()));
+      json.writeObjectField("PreviousSpec", StrictFields.parsableByClients(service.previousSpec()));
     }
     writeEndpoint(json, service.spec().endpointSpec(), addresses);
     if (service.updateStatus() != null) {
@@ -92,13 +92,13 @@ public final class ServiceJson {
   }
 
   /** Appends the {@code ServiceStatus} field to a service's encoded JSON. */
-  static byte[] withStatus(byte[] object, ServiceStatus status) {
-    byte[] field = DockerMapper.bytes(new WithStatus(status));
-    byte[] both = new byte[object.length + field.length - 1];
-    System.arraycopy(object, 0, both, 0, object.length - 1);
-    both[object.length - 1] = ',';
-    System.arraycopy(field, 1, both, object.length, field.length - 1);
-    return both;
+  static byte[] withStatus(byte[] serviceJson, ServiceStatus status) {
+    byte[] statusJson = DockerMapper.bytes(new WithStatus(status));
+    byte[] merged = new byte[serviceJson.length + statusJson.length - 1];
+    System.arraycopy(serviceJson, 0, merged, 0, serviceJson.length - 1);
+    merged[serviceJson.length - 1] = ',';
+    System.arraycopy(statusJson, 1, merged, serviceJson.length, statusJson.length - 1);
+    return merged;
   }
 
   @io.skep.model.json.DockerJson

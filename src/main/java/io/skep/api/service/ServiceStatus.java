@@ -32,7 +32,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
         continue;
       }
       if (task.isRunning()
-          && !task.status().hasLostContainer()
+          && !task.status().hasContainerEndedError()
           && !task.status().wasStoppedByUser()
           && isNodeUp(view, task)) {
         running++;

@@ -87,7 +87,7 @@ public record ServiceWrite(
     Service old = found.value();
     long seenRevision = ServiceVersions.baseRevision(request, found.entry());
     if (isRollback(request)) {
-      boolean keepsAuth = RollbackCredentials.keepsCurrent(view, found.id());
+      boolean keepsAuth = RollbackCredentials.keepsRegistryAuth(view, found.id());
       return rollback(
           found,
           new RollBackService(seenRevision, manualRollback(request), keepsAuth),
@@ -115,7 +115,7 @@ public record ServiceWrite(
 
   public static ServiceWrite ofRollback(
       ApiRequest request, SwarmView view, Found<ServiceId, Service> found, Revision revision) {
-    boolean keepsAuth = RollbackCredentials.keepsCurrent(view, found.id(), revision.spec());
+    boolean keepsAuth = RollbackCredentials.keepsRegistryAuth(view, found.id(), revision.spec());
     ServiceSpec spec = StoppedLabel.removeFrom(revision.spec());
     var revert =
         new RollBackToRevision(
@@ -208,7 +208,7 @@ public record ServiceWrite(
    * written from scratch that does not mention them inherits the label that keeps them.
    */
   static ServiceSpec toStoredSpec(SwarmView view, ServiceSpec sent, Service old) {
-    ServiceSpec spec = StrictFields.restoreStoredValues(toStoredSpec(view, sent, ""), old.spec());
+    ServiceSpec spec = StrictFields.restoreDnsAndSeccomp(toStoredSpec(view, sent, ""), old.spec());
     return specSource(sent) == Source.WHOLE_SPEC
             && !new LocalData(view).retainedVolumes().nonEmptyVolumes(old.name()).isEmpty()
         ? AnonymousVolumes.carryOverLabel(spec, old.spec())

@@ -163,7 +163,8 @@ public final class SubscriptionRoutes {
   private static CompletionStage<ApiResponse> redeliver(
       ActiveSwarm swarm, ApiRequest request, String nameOrId) {
     Found<SubscriptionId, Subscription> found = find(swarm.view().current(), nameOrId);
-    ErrorResponses.throwIfRejected(found.value().lostSecret(found.id(), swarm.secretBox()));
+    ErrorResponses.throwIfRejected(
+        found.value().checkSecretReadable(found.id(), swarm.secretBox()));
     return execute(swarm, found.id(), new Redeliver(), request)
         .thenApply(done -> ApiResponse.empty(204));
   }
@@ -226,11 +227,11 @@ public final class SubscriptionRoutes {
   }
 
   private static long cursor(ApiResponse inspected) {
-    if (!(inspected.body() instanceof ApiResponse.InMemory whole)) {
+    if (!(inspected.body() instanceof ApiResponse.InMemory buffered)) {
       throw new IllegalStateException("a subscription: a stream (expected: a short answer)");
     }
     try {
-      JsonNode json = Json.tree(whole.bytes());
+      JsonNode json = Json.tree(buffered.bytes());
       if (inspected.status() != 200) {
         throw new ApiException(inspected.status(), json.path("message").asText());
       }

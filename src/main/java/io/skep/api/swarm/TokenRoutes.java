@@ -58,7 +58,7 @@ public final class TokenRoutes {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode tokens = json.putArray("tokens");
     for (JoinPass pass : cluster(gate.activeSwarm()).passes().values()) {
-      ObjectNode entry = writeToken(tokens.addObject(), pass);
+      ObjectNode entry = putFields(tokens.addObject(), pass);
       entry.put("open", pass.isUsable(request.receivedAt()));
       ArrayNode used = entry.putArray("usedBy");
       pass.usedBy().forEach(node -> used.add(node.value()));
@@ -77,8 +77,8 @@ public final class TokenRoutes {
     if (!ROLES.contains(role)) {
       throw new ApiException(400, "role: " + role + " (expected: worker or manager)");
     }
-    long seconds = number(body, "ttlSeconds", MAX_TTL_SECONDS);
-    long uses = number(body, "uses", Long.MAX_VALUE);
+    long seconds = requireNumber(body, "ttlSeconds", MAX_TTL_SECONDS);
+    long uses = requireNumber(body, "uses", Long.MAX_VALUE);
     String trustRoot = cluster(swarm).tlsInfo().trustRoot();
     String token = JoinToken.create(trustRoot == null ? "" : trustRoot, random);
     Meta meta = ErrorResponses.commandMeta(request);
@@ -93,7 +93,7 @@ public final class TokenRoutes {
         .thenApply(done -> ApiResponse.json(201, createdJson(pass, token, meta.time())));
   }
 
-  private static long number(JsonNode body, String field, long max) {
+  private static long requireNumber(JsonNode body, String field, long max) {
     JsonNode value = body.path(field);
     if (!value.canConvertToLong() || value.asLong() < 1 || value.asLong() > max) {
       throw new ApiException(
@@ -112,10 +112,10 @@ public final class TokenRoutes {
             pass.uses(),
             List.of(),
             now);
-    return writeToken(JsonNodeFactory.instance.objectNode(), created).put("token", token);
+    return putFields(JsonNodeFactory.instance.objectNode(), created).put("token", token);
   }
 
-  private static ObjectNode writeToken(ObjectNode json, JoinPass pass) {
+  private static ObjectNode putFields(ObjectNode json, JoinPass pass) {
     return json.put("id", pass.id())
         .put("role", pass.role())
         .put("uses", pass.uses())

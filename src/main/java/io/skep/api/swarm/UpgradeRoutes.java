@@ -57,9 +57,12 @@ public final class UpgradeRoutes {
 
   /** A default that changes: its behaviour {@code now}, and {@code then} after the switch. */
   private record Change(String subject, String now, String then) {
-    static List<Change> between(int now, int then) {
-      return Default.changedBetween(now, then).stream()
-          .map(each -> new Change(each.subject(), each.behaviourIn(now), each.behaviourIn(then)))
+    static List<Change> between(int fromFormat, int toFormat) {
+      return Default.changedBetween(fromFormat, toFormat).stream()
+          .map(
+              each ->
+                  new Change(
+                      each.subject(), each.behaviourIn(fromFormat), each.behaviourIn(toFormat)))
           .toList();
     }
   }
@@ -143,10 +146,10 @@ public final class UpgradeRoutes {
 
   private DowngradeCheck scanForDowngrade(
       SwarmHistory history, long lastIndex, ApiRequest request) {
-    ScanCache before = scanCache;
+    ScanCache cached = scanCache;
     DowngradeCheck downgrade =
-        before != null && before.history().equals(history)
-            ? before.check()
+        cached != null && cached.history().equals(history)
+            ? cached.check()
             : DowngradeCheck.INITIAL;
     while (downgrade.blockedBy().isEmpty() && downgrade.checkedIndex() < lastIndex) {
       request.requireConnected();

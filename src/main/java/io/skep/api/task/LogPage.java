@@ -82,7 +82,7 @@ final class LogPage {
   private final long linesNeeded;
   private final long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
   private final NewestLines merged; // drops the oldest lines beyond linesNeeded
-  private final Map<TaskId, String> missing = new ConcurrentSkipListMap<>();
+  private final Map<TaskId, String> readErrors = new ConcurrentSkipListMap<>();
 
   LogPage(TaskLogs logs, Cursor before, String search, long limit) {
     this.logs = logs;
@@ -117,29 +117,29 @@ final class LogPage {
                     new Cursor(
                         oldest, next.time().equals(oldest) && !lines.isEmpty() ? sameTimeCount : 0))
             .orElse(null);
-    return new Lines(lines, older, missing);
+    return new Lines(lines, older, readErrors);
   }
 
   private void readTask(TaskId task, Runnable requireClient) {
     try {
-      for (long tail = linesNeeded + 1; ; tail *= TAIL_GROWTH_FACTOR) {
+      for (long tailLines = linesNeeded + 1; ; tailLines *= TAIL_GROWTH_FACTOR) {
         requireClient.run();
-        Tail read = new Tail(task);
-        read.await(tail);
-        if (read.count.get() < tail || read.matches.lastDropped().isPresent()) {
-          merged.addAll(read.matches);
+        Tail tailRead = new Tail(task);
+        tailRead.await(tailLines);
+        if (tailRead.count.get() < tailLines || tailRead.matches.lastDropped().isPresent()) {
+          merged.addAll(tailRead.matches);
           return;
         }
       }
     } catch (TimeoutException late) {
-      missing.put(task, "its log was not read within " + READ_TIMEOUT.toSeconds() + " s");
+      readErrors.put(task, "its log was not read within " + READ_TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException failed) {
-      missing.put(
+      readErrors.put(
           task, String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed).getMessage()));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     } catch (ApiException clientGone) {
-      missing.put(task, clientGone.message());
+      readErrors.put(task, clientGone.message());
     }
   }
 
@@ -154,9 +154,9 @@ final class LogPage {
       this.task = task;
     }
 
-    void await(long tail) throws InterruptedException, ExecutionException, TimeoutException {
+    void await(long tailLines) throws InterruptedException, ExecutionException, TimeoutException {
       AutoCloseable reader =
-          logs.open(task, new LogOptions(true, true, false, null, null, tail), this);
+          logs.open(task, new LogOptions(true, true, false, null, null, tailLines), this);
       try {
         var _ = ended.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       } finally {

@@ -57,8 +57,8 @@ final class TaskJson {
         entry.wallClockUpdatedAt(task.updatedAt()));
     json.writeObjectFieldStart("Labels");
     json.writeEndObject();
-    json.writeObjectField("Spec", StrictFields.asInDockerApi(task.spec()).withRuntime(null));
-    json.writeStringField("ServiceID", OneOffNames.originService(task.serviceId()).value());
+    json.writeObjectField("Spec", StrictFields.parsableByClients(task.spec()).withRuntime(null));
+    json.writeStringField("ServiceID", OneOffNames.realServiceId(task.serviceId()).value());
     if (task.slot() != 0) {
       json.writeNumberField("Slot", task.slot());
     }

@@ -109,8 +109,8 @@ public final class TaskRoutes {
       @Nullable Instant now) {
     return Optional.ofNullable(now)
         .flatMap(time -> TaskWaits.overdueReason(view, entry.value(), time))
-        .filter(wait -> !wait.equals(entry.value().status().err()))
-        .map(wait -> TaskJson.render(view, id, entry, wait))
+        .filter(reason -> !reason.equals(entry.value().status().err()))
+        .map(reason -> TaskJson.render(view, id, entry, reason))
         .orElseGet(() -> renderer.render(view, id, entry));
   }
 
@@ -153,7 +153,7 @@ public final class TaskRoutes {
         .map(Versioned::value)
         .filter(service -> !JobRuns.isSuperseded(service, task))
         .filter(service -> !SpecDrift.isOutdated(view, service, task))
-        .filter(service -> !SpecDrift.wouldLookConverged(service, task))
+        .filter(service -> !SpecDrift.isHiddenCanary(service, task))
         .isPresent();
   }
 

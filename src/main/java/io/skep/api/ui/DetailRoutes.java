@@ -76,7 +76,7 @@ public record DetailRoutes(ManagerGate gate, Function<Principal, Rights> rights)
                 constraints
                     .addObject()
                     .put("constraint", each.constraint())
-                    .put("nodes", each.nodes()));
+                    .put("nodes", each.available()));
     AllowedActions.of(view, spec, rights.apply(request.principal()))
         .forEach(json.putArray("may")::add);
     if (health.verdict().needsAttention()) {

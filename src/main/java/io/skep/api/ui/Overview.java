@@ -43,12 +43,13 @@ import org.jspecify.annotations.Nullable;
  * ID. Unchanged rows are reused from the previous overview, so each row is encoded once for all
  * browsers.
  *
- * @param number one more than the previous overview's, even if the view (swarm state) is the same
+ * @param sequenceNr one more than the previous overview's, even if the view (swarm state) is the
+ *     same
  * @param changed the IDs of the rows that differ from the previous overview
  */
 record Overview(
     SwarmView view,
-    long number,
+    long sequenceNr,
     Map<String, Row> rows,
     List<String> changed,
     Map<String, ServiceEntry> serviceEntries) {
@@ -129,7 +130,7 @@ record Overview(
         .filter(OneOffNames::isOneOff) // the tasks of "skep run", which belong to no real service
         .flatMap(id -> current.tasksOf(id).stream())
         .forEach(id -> putOneOff(next, current, id));
-    return new Overview(current, number + 1, next, changedIds(rows, next), services);
+    return new Overview(current, sequenceNr + 1, next, changedIds(rows, next), services);
   }
 
   private void putOneOff(Map<String, Row> next, SwarmView current, TaskId id) {
@@ -231,7 +232,8 @@ record Overview(
                     ? ",\"stacks\":" + stacks
                     : "")
                 + (now == null ? "}" : ",\"now\":" + now.toEpochMilli() + "}"));
-    for (String id : previous.number == number - 1 ? changed : changedIds(previous.rows, rows)) {
+    for (String id :
+        previous.sequenceNr == sequenceNr - 1 ? changed : changedIds(previous.rows, rows)) {
       Row row = rows.get(id);
       Row old = previous.rows.get(id);
       if (row != null && rights.allows(row.read())) {

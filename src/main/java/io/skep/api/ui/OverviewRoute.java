@@ -134,7 +134,7 @@ public final class OverviewRoute {
 
     /** Returns an overview newer than {@code seen} that includes the event with this index. */
     synchronized CompletionStage<Overview> nextAfter(Overview seen, long index) {
-      if (latest.number() > seen.number()
+      if (latest.sequenceNr() > seen.sequenceNr()
           && latest.view().index() >= index
           && Instant.now().isBefore(latest.validUntil())) {
         return CompletableFuture.completedFuture(latest);

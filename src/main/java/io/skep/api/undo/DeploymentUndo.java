@@ -55,7 +55,7 @@ record DeploymentUndo(
   private Optional<FoundDeployment> findNewest(String stack) {
     Deployments all = view.shared().deployments();
     return all
-        .newest(
+        .newestFirst(
             each ->
                 each.spec().stack().equals(stack) && each.spec().operation() != Operation.RESTART)
         .stream()

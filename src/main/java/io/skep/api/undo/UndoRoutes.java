@@ -109,7 +109,7 @@ public record UndoRoutes(ManagerGate gate) {
     UndoPlan plan =
         // Conflicts: a secret the client may not change, or two services on the same storage.
         UndoSecretCheck.withConflicts(
-            UndoWriterCheck.withFindings(uncheckedPlan, readable), request.readRights());
+            UndoWriterCheck.withSecondWriters(uncheckedPlan, readable), request.readRights());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> steps.add(json(step)));
@@ -132,15 +132,16 @@ public record UndoRoutes(ManagerGate gate) {
                   () -> HistoryErrors.notFound(view, "stack " + stack + " was never deployed")));
     }
     for (String id : query.all("request")) {
-      int at = id.lastIndexOf(StackCommand.ID_SEPARATOR);
-      if (at >= 0) {
-        String first = id.substring(at + 1);
+      int separator = id.lastIndexOf(StackCommand.ID_SEPARATOR);
+      if (separator >= 0) {
+        String firstRequest = id.substring(separator + 1);
         commands.add(
             stackHistory
                 .newest(
-                    id.substring(0, at),
+                    id.substring(0, separator),
                     command ->
-                        command.requests().stream().anyMatch(each -> each.id().equals(first)))
+                        command.requests().stream()
+                            .anyMatch(each -> each.id().equals(firstRequest)))
                 .orElseThrow(
                     () ->
                         HistoryErrors.notFound(
@@ -151,13 +152,13 @@ public record UndoRoutes(ManagerGate gate) {
   }
 
   private static ObjectNode json(StackCommand command) {
-    StackRequest first = command.requests().getFirst();
+    StackRequest firstRequest = command.requests().getFirst();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("id", command.id())
         .put("stack", command.stack())
         .put("action", command.action())
-        .put("principal", first.principal())
-        .put("time", first.time().toString());
+        .put("principal", firstRequest.principal())
+        .put("time", firstRequest.time().toString());
     command.requests().stream().map(StackRequest::id).forEach(json.putArray("requests")::add);
     return json;
   }

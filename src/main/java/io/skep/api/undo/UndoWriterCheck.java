@@ -19,7 +19,7 @@ final class UndoWriterCheck {
   private UndoWriterCheck() {}
 
   /** Returns the plan with added conflicts and notes about the services the client may read. */
-  static UndoPlan withFindings(UndoPlan plan, SwarmView readable) {
+  static UndoPlan withSecondWriters(UndoPlan plan, SwarmView readable) {
     List<String> conflicts = new ArrayList<>(plan.conflicts());
     List<String> notes = new ArrayList<>(plan.notes());
     List<ServiceStep> steps =

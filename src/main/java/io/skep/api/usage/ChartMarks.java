@@ -86,7 +86,7 @@ final class ChartMarks {
   }
 
   private void markDeploys(EntityEvents events) {
-    Iterator<Recorded<?>> specs =
+    Iterator<Recorded<?>> newestFirst =
         events
             .<Recorded<?>>backwardsFrom(
                 events.lastSequenceNr(),
@@ -94,17 +94,20 @@ final class ChartMarks {
                 stored -> Optional.of(LoggedEvents.of(stored).recorded()))
             .filter(each -> RepeatedSpecs.specOf(each.event()).isPresent())
             .iterator();
-    Recorded<?> later = specs.hasNext() ? specs.next() : null;
-    while (later != null && later.meta().time().isAfter(from)) {
-      Recorded<?> earlier = specs.hasNext() ? specs.next() : null;
-      ServiceSpec old =
-          earlier == null ? null : RepeatedSpecs.specOf(earlier.event()).orElseThrow();
-      String text = deployText(later.event(), old);
+    Recorded<?> change = newestFirst.hasNext() ? newestFirst.next() : null;
+    while (change != null && change.meta().time().isAfter(from)) {
+      Recorded<?> previousChange = newestFirst.hasNext() ? newestFirst.next() : null;
+      ServiceSpec previousSpec =
+          previousChange == null
+              ? null
+              : RepeatedSpecs.specOf(previousChange.event()).orElseThrow();
+      String text = deployText(change.event(), previousSpec);
       if (!text.isEmpty()
-          && !RepeatedSpecs.isNoOp(old, RepeatedSpecs.specOf(later.event()).orElseThrow())) {
-        deploys.put(later.meta().time(), text);
+          && !RepeatedSpecs.isNoOp(
+              previousSpec, RepeatedSpecs.specOf(change.event()).orElseThrow())) {
+        deploys.put(change.meta().time(), text);
       }
-      later = earlier;
+      change = previousChange;
     }
   }
 

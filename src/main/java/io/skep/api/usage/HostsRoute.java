@@ -62,7 +62,10 @@ public record HostsRoute(
             ApiResponse.json(
                 200,
                 nodes.stream()
-                    .map(id -> json(view, id, answers.nodes().getOrDefault(id.value(), notQueried)))
+                    .map(
+                        id ->
+                            hostJson(
+                                view, id, answers.nodes().getOrDefault(id.value(), notQueried)))
                     .toList()),
         blockingExecutor);
   }
@@ -91,7 +94,7 @@ public record HostsRoute(
         : Optional.of("the upgrade of the swarm is not finished");
   }
 
-  private ObjectNode json(SwarmView view, NodeId id, AgentAnswer answer) {
+  private ObjectNode hostJson(SwarmView view, NodeId id, AgentAnswer answer) {
     ObjectNode json = Json.object().put("id", id.value());
     if (view.node(id).orElseThrow().value().isDown()) {
       EntityEvents events =

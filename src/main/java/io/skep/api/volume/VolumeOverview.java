@@ -46,13 +46,14 @@ import java.util.function.Supplier;
 public record VolumeOverview(ManagerGate gate) {
   public void addTo(Router.Builder routes) {
     routes.get(
-        "/skep/v1/volumes", LimitedReads.filteredRead(gate, gate.withView(VolumeOverview::list)));
+        "/skep/v1/volumes",
+        LimitedReads.localIfRestricted(gate, gate.withView(VolumeOverview::list)));
   }
 
   private static CompletionStage<ApiResponse> list(
       ApiRequest request, Supplier<SwarmView> viewSupplier) {
     SwarmView view = viewSupplier.get();
-    Map<VolumeId, Set<ServiceId>> servicesByVolume = servicesByVolume(view, request.readRights());
+    Map<VolumeId, Set<ServiceId>> servicesByVolume = readableServices(view, request.readRights());
     ObjectNode json = Json.object();
     ArrayNode all = json.putArray("volumes");
     view.shared().volumes().all().entrySet().stream()
@@ -72,7 +73,7 @@ public record VolumeOverview(ManagerGate gate) {
     return CompletableFuture.completedFuture(ApiResponse.json(200, json));
   }
 
-  private static Map<VolumeId, Set<ServiceId>> servicesByVolume(SwarmView view, Rights rights) {
+  private static Map<VolumeId, Set<ServiceId>> readableServices(SwarmView view, Rights rights) {
     Map<VolumeId, Set<ServiceId>> servicesByVolume = new HashMap<>();
     for (ServiceId service : new TreeMap<>(view.serviceNames()).values()) {
       ServiceSpec spec = view.service(service).orElseThrow().value().spec();

@@ -86,7 +86,7 @@ public record VolumeScope(EngineProxy engine, SwarmLifecycle lifecycle) {
 
   private boolean targetsClusterVolume(IncomingRequest request, Verb verb, Rights rights) {
     ActiveSwarm swarm = lifecycle.activeSwarm().orElse(null);
-    boolean clusterAllowed = rights.allowsSome(new Action(verb, Kind.CLUSTER_VOLUME));
+    boolean clusterAllowed = rights.allowsOnSome(new Action(verb, Kind.CLUSTER_VOLUME));
     boolean localAllowed = rights.allows(new Action(verb, Kind.VOLUME));
     // A client that may only read cluster volumes is routed to them, so the denial names that kind.
     boolean explainsDenial =

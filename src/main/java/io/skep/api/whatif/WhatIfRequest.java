@@ -67,7 +67,7 @@ record WhatIfRequest(JsonNode json) {
         specs.put(
             service.id(),
             ServiceChanges.specAfterUpdate(
-                now, service, InsertedDefaults.remove(sent, currentSpec)));
+                now, service, InsertedDefaults.removeFrom(sent, currentSpec)));
       } catch (ApiException refused) {
         throw new ApiException(
             refused.status(), "spec of " + service.value().name() + ": " + refused.message());

@@ -82,7 +82,7 @@ public record Archive(Path directory, List<String> keys, List<Piece> pieces) {
     }
   }
 
-  public List<Piece> overlappingPieces() {
+  public List<Piece> piecesOutsideChain() {
     Set<Piece> chain = Set.copyOf(chain());
     return pieces.stream().filter(piece -> !chain.contains(piece)).sorted(OLDEST_FIRST).toList();
   }

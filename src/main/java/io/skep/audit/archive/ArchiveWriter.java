@@ -34,7 +34,7 @@ public record ArchiveWriter(Path directory, Path recipients) {
    * directory. If the shared mount is missing on this manager, archiving thus fails instead of
    * scattering pieces across hosts.
    */
-  public void claim(String swarmId, boolean hasWrittenPieces) throws IOException {
+  public void claimDirectory(String swarmId, boolean hasWrittenPieces) throws IOException {
     if (!directory.isAbsolute() || !Files.isDirectory(directory)) {
       throw new IOException(
           directory
@@ -85,22 +85,22 @@ public record ArchiveWriter(Path directory, Path recipients) {
             .toList();
     Path file = directory.resolve(piece.name());
     deleteTempFiles();
-    try (AtomicFile next = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
-      try (OutputStream out = AgeStreams.encrypting(next.out(), keys)) {
+    try (AtomicFile output = AtomicFile.openShared(file, AtomicFile.PUBLIC)) {
+      try (OutputStream out = AgeStreams.encrypting(output.out(), keys)) {
         for (Optional<byte[]> bytes = export.get(); bytes.isPresent(); bytes = export.get()) {
           out.write(bytes.get());
         }
       }
-      next.sync();
+      output.sync();
       KnownCheckpoint expected =
           new KnownCheckpoint("this manager's tree", new Checkpoint("", piece.lastIndex(), root));
       var _ =
           Archive.read(
-              next.temporary(),
+              output.temporary(),
               List.of(throwawayKey.getPrivate().toString()),
               piece,
               in -> ExportVerifier.verify(in, List.of(), expected, progress));
-      next.commit();
+      output.commit();
     } catch (VerificationException e) {
       throw new IOException("the copy was not read back as it was written: " + e.getMessage(), e);
     }

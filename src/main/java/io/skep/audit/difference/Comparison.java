@@ -283,9 +283,9 @@ final class Comparison {
         isAdded ? null : value,
         isAdded ? value : null,
         !title.equals(entry.title()) || inner.differences.stream().anyMatch(Difference::masked),
-        joined(location.name(), title.isEmpty() ? "" : Excerpts.of(title))
+        joined(location.name(), title.isEmpty() ? "" : Excerpts.shorten(title))
             + (isAdded ? " added" : " removed")
-            + details(inner.differences, Excerpts::of));
+            + details(inner.differences, Excerpts::shorten));
   }
 
   private static String details(List<Difference> fields, UnaryOperator<String> format) {

@@ -15,12 +15,12 @@ final class Excerpts {
   /** Returns {@code FROM -> TO}. Long values lose most of their common prefix and suffix. */
   static String change(@Nullable String from, @Nullable String to) {
     if (from == null || to == null) {
-      return of(from) + " -> " + of(to);
+      return shorten(from) + " -> " + shorten(to);
     }
     int[] one = from.codePoints().toArray();
     int[] other = to.codePoints().toArray();
     if (Math.max(one.length, other.length) <= MAX_LENGTH) {
-      return of(from) + " -> " + of(to);
+      return shorten(from) + " -> " + shorten(to);
     }
     int commonPrefix = Math.max(0, Arrays.mismatch(one, other));
     int commonSuffix = 0;
@@ -34,13 +34,13 @@ final class Excerpts {
   }
 
   /** Returns a single value, shortened in the middle if it is long. */
-  static String of(@Nullable String value) {
+  static String shorten(@Nullable String value) {
     return value == null ? "(none)" : excerpt(value.codePoints().toArray(), 0, 0);
   }
 
   /** Formats a variable or label name. The limit is higher, so that Traefik's long labels fit. */
   static String name(String key) {
-    return key.length() > 3 * MAX_LENGTH || needsQuotes(key) ? of(key) : key;
+    return key.length() > 3 * MAX_LENGTH || needsQuotes(key) ? shorten(key) : key;
   }
 
   private static String excerpt(int[] value, int commonPrefix, int commonSuffix) {

@@ -77,7 +77,7 @@ public final class EventTree implements AutoCloseable {
             "event " + (files.range().size() + 1) + " is not in the log any more");
       }
       if (alreadyHashed > 0) {
-        requireSame(events.getFirst().index(), leaves.getFirst());
+        requireSameLeaf(events.getFirst().index(), leaves.getFirst());
       }
       writeWithRetry(() -> files.append(leaves.subList((int) alreadyHashed, leaves.size())));
       long archived = log.lastArchivedIndex();
@@ -116,7 +116,7 @@ public final class EventTree implements AutoCloseable {
     return CanonicalEvent.of(event).leafHash();
   }
 
-  private void requireSame(long index, Hash leaf) {
+  private void requireSameLeaf(long index, Hash leaf) {
     if (!leaf.equals(files.hash(0, index - 1))) {
       throw new IllegalStateException(
           "event "
@@ -134,7 +134,7 @@ public final class EventTree implements AutoCloseable {
   private void writeWithRetry(Change change) {
     for (boolean isRetried = false; !closed; isRetried = true) {
       try {
-        attempt(change);
+        applyChange(change);
         return;
       } catch (IOException e) {
         if (!isRetried) {
@@ -146,7 +146,7 @@ public final class EventTree implements AutoCloseable {
     }
   }
 
-  private synchronized void attempt(Change change) throws IOException {
+  private synchronized void applyChange(Change change) throws IOException {
     change.run();
     error = "";
     notifyAll();

@@ -129,7 +129,7 @@ public final class Export {
       CanonicalEvent event = CanonicalEvent.of(remaining.next());
       keptGaps.set(Math.toIntExact(keptTree.size()), event.payload() == null);
       keptTree.append(event.leafHash());
-      out.write(ExportLines.kept(event.event().toBytes(), event.payload()));
+      out.write(ExportLines.keptEvent(event.event().toBytes(), event.payload()));
     }
     if (!remaining.hasNext()) {
       pendingKept = null;

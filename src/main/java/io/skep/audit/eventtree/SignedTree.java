@@ -42,7 +42,7 @@ public final class SignedTree {
   }
 
   /** Returns the hashes that another manager needs to extend this tree without its events. */
-  public byte[] rightEdge() {
+  public byte[] hashesToExtend() {
     return files.rightEdge(size);
   }
 

@@ -105,10 +105,10 @@ final class TreeFiles implements SubtreeHashes {
   /** Returns the tree as it was at a size, which must include all archived leaves. */
   CompactRange rangeAt(long size) {
     List<Hash> peaks = new ArrayList<>();
-    for (long done = 0; done < size; ) {
-      int height = Long.SIZE - 1 - Long.numberOfLeadingZeros(size - done);
-      peaks.add(hash(height, done >> height));
-      done += 1L << height;
+    for (long covered = 0; covered < size; ) {
+      int height = Long.SIZE - 1 - Long.numberOfLeadingZeros(size - covered);
+      peaks.add(hash(height, covered >> height));
+      covered += 1L << height;
     }
     return CompactRange.of(size, peaks);
   }
@@ -226,22 +226,22 @@ final class TreeFiles implements SubtreeHashes {
     }
   }
 
-  private void save(CompactRange all) throws IOException {
-    for (int level = 0; hashCount(all.size(), level) > 0; level++) {
+  private void save(CompactRange tree) throws IOException {
+    for (int level = 0; hashCount(tree.size(), level) > 0; level++) {
       Directories.sync(file(level));
     }
     StringBuilder text =
         new StringBuilder(
             (archivedLeaves == 0 ? FORMAT : FORMAT_WITH_ARCHIVE + "\n" + archivedLeaves)
                 + "\n"
-                + all.size()
+                + tree.size()
                 + "\n");
-    all.peaks().forEach(peak -> text.append(peak).append('\n'));
+    tree.peaks().forEach(peak -> text.append(peak).append('\n'));
     AtomicFile.replace(
         directory.resolve(FRONTIER),
         text.toString().getBytes(StandardCharsets.US_ASCII),
         AtomicFile.PRIVATE);
-    savedSize = all.size();
+    savedSize = tree.size();
   }
 
   private Path file(int level) {

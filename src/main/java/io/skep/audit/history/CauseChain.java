@@ -56,7 +56,7 @@ public final class CauseChain {
       return new ObjectNames(eventHistory, view)
           .find(kinds(kind), name)
           .map(object -> chain(view, object))
-          .orElseGet(() -> ofNonObject(view, kind, name));
+          .orElseGet(() -> ofSwarmOrEvent(view, kind, name));
     } catch (AmbiguousNameException ambiguous) {
       return List.of();
     }
@@ -84,8 +84,9 @@ public final class CauseChain {
     CauseOfEvent causes = new CauseOfEvent(eventHistory, view);
     if (object.kind() == EntityKind.NODE && !object.isRemoved()) {
       NodeId node = new NodeId(object.id());
-      Node known = view.node(node).orElseThrow().value();
-      return merged(causes.ofNode(node, known).stream().map(event -> traceBack(causes, event)));
+      Node nodeState = view.node(node).orElseThrow().value();
+      return mergeNewestFirst(
+          causes.ofNode(node, nodeState).stream().map(event -> traceBack(causes, event)));
     }
     if (object.kind() == EntityKind.VOLUME) {
       return ofVolume(causes, object);
@@ -95,31 +96,31 @@ public final class CauseChain {
         isService ? missingTaskEvent(view, new ServiceId(object.id())) : Optional.empty();
     return missing
         .or(() -> eventHistory.get(object.lastIndex()))
-        .map(event -> withOrigin(causes, chainFrom(view, event, isService)))
+        .map(event -> withSpecOrigin(causes, chainFrom(view, event, isService)))
         .orElse(List.of());
   }
 
   /** Returns a volume's latest events, with the causes of the newest and the oldest of them. */
   private List<LoggedEvent> ofVolume(CauseOfEvent causes, NamedObject volume) {
     EntityEvents events = eventHistory.eventsOf(volume.persistenceId());
-    List<LoggedEvent> steps =
+    List<LoggedEvent> latest =
         events
             .backwardsFrom(events.lastSequenceNr(), 1, event -> Optional.of(LoggedEvents.of(event)))
             .filter(event -> event.index() <= volume.lastIndex())
             .limit(MAX_VOLUME_EVENTS)
             .toList();
-    return steps.isEmpty()
-        ? steps
-        : merged(
+    return latest.isEmpty()
+        ? latest
+        : mergeNewestFirst(
             Stream.of(
-                steps, traceBack(causes, steps.getFirst()), traceBack(causes, steps.getLast())));
+                latest, traceBack(causes, latest.getFirst()), traceBack(causes, latest.getLast())));
   }
 
   /**
    * If the chain's oldest service update only repeated a spec, adds the causes of the update that
    * introduced that spec. If a task has failed, only the task spec is compared.
    */
-  private List<LoggedEvent> withOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
+  private List<LoggedEvent> withSpecOrigin(CauseOfEvent causes, List<LoggedEvent> chain) {
     boolean hasFailedTask =
         chain.stream()
             .anyMatch(
@@ -129,14 +130,17 @@ public final class CauseChain {
     return chain.reversed().stream()
         .filter(event -> event.kind() == EntityKind.SERVICE)
         .findFirst()
-        .flatMap(oldest -> RepeatedSpecs.origin(eventHistory, oldest, hasFailedTask))
-        .map(origin -> merged(Stream.of(chain.subList(1, chain.size()), traceBack(causes, origin))))
+        .flatMap(oldest -> RepeatedSpecs.firstWithSameSpec(eventHistory, oldest, hasFailedTask))
+        .map(
+            origin ->
+                mergeNewestFirst(
+                    Stream.of(chain.subList(1, chain.size()), traceBack(causes, origin))))
         .map(extended -> Stream.concat(Stream.of(chain.getFirst()), extended.stream()).toList())
         .orElse(chain);
   }
 
   /** Returns the chain for the swarm, a refused command or an event; empty if not found. */
-  public List<LoggedEvent> ofNonObject(SwarmView view, String kind, String name) {
+  public List<LoggedEvent> ofSwarmOrEvent(SwarmView view, String kind, String name) {
     return findUnnamedEvent(view, kind, name)
         .map(event -> chainFrom(view, event, false))
         .orElse(List.of());
@@ -169,7 +173,7 @@ public final class CauseChain {
                 last.kind() == EntityKind.TASK
                     ? eventHistory.streamEventsOf(last.persistenceId())
                     : Stream.empty())
-            .filter(CauseChain::assignsAwayFromData)
+            .filter(CauseChain::leavesVolumesBehind)
             .toList();
     // If the oldest relocation precedes the chain, adds its causes so that a command comes last.
     List<LoggedEvent> oldestCauses =
@@ -180,12 +184,12 @@ public final class CauseChain {
             .orElse(List.of());
     return Stream.concat(
             Stream.of(last),
-            merged(Stream.of(chain, relocations, oldestCauses)).stream()
+            mergeNewestFirst(Stream.of(chain, relocations, oldestCauses)).stream()
                 .filter(each -> each.index() != last.index()))
         .toList();
   }
 
-  static boolean assignsAwayFromData(LoggedEvent event) {
+  static boolean leavesVolumesBehind(LoggedEvent event) {
     return event.recorded().event() instanceof TaskEvent.TaskAssigned assigned
         && assigned.leftBehind() != null;
   }
@@ -198,11 +202,11 @@ public final class CauseChain {
     return causes
         .firstEventOfEntity(chain.getFirst())
         .flatMap(causes::revisionOf)
-        .map(revision -> merged(Stream.of(chain, traceBack(causes, revision))))
+        .map(revision -> mergeNewestFirst(Stream.of(chain, traceBack(causes, revision))))
         .orElse(chain);
   }
 
-  private static List<LoggedEvent> merged(Stream<List<LoggedEvent>> chains) {
+  private static List<LoggedEvent> mergeNewestFirst(Stream<List<LoggedEvent>> chains) {
     Map<Long, LoggedEvent> events = new TreeMap<>(Comparator.reverseOrder());
     chains.flatMap(List::stream).forEach(event -> events.put(event.index(), event));
     return List.copyOf(events.values());
@@ -211,16 +215,16 @@ public final class CauseChain {
   private static List<LoggedEvent> traceBack(CauseOfEvent causes, LoggedEvent from) {
     List<LoggedEvent> chain = new ArrayList<>();
     Optional<LoggedEvent> next = Optional.of(from);
-    TaskCreated newer = null;
-    int replaced = 0;
+    TaskCreated newerTask = null;
+    int replacements = 0;
     while (next.isPresent() && chain.size() < MAX_CHAIN_LENGTH) {
       LoggedEvent event = next.get();
-      chain.add(newer == null ? event : withSharedSpec(event, newer));
-      newer = chain.getLast().recorded().event() instanceof TaskCreated task ? task : newer;
+      chain.add(newerTask == null ? event : withSharedSpec(event, newerTask));
+      newerTask = chain.getLast().recorded().event() instanceof TaskCreated task ? task : newerTask;
       if (event.recorded().event() instanceof TaskCreated created
           && created.replaces() != null
-          && ++replaced > MAX_REPLACEMENTS) {
-        replaced = 0;
+          && ++replacements > MAX_REPLACEMENTS) {
+        replacements = 0;
         next = causes.revisionOf(event);
       } else {
         next = causes.of(event);
@@ -230,28 +234,28 @@ public final class CauseChain {
   }
 
   /** Returns an equal event that reuses a newer task's spec object, to save memory. */
-  private static LoggedEvent withSharedSpec(LoggedEvent event, TaskCreated newer) {
+  private static LoggedEvent withSharedSpec(LoggedEvent event, TaskCreated newerTask) {
     if (!(event.recorded().event() instanceof TaskCreated task)) {
       return event;
     }
-    TaskCreated same =
+    TaskCreated deduplicated =
         new TaskCreated(
             task.serviceId(),
             task.serviceName(),
-            deduplicate(task.serviceLabels(), newer.serviceLabels()),
+            deduplicate(task.serviceLabels(), newerTask.serviceLabels()),
             task.slot(),
             task.nodeId(),
             task.revision(),
-            deduplicate(task.spec(), newer.spec()),
+            deduplicate(task.spec(), newerTask.spec()),
             task.endpoint(),
             task.desired(),
             task.notBefore(),
             task.replaces());
-    return event.with(new Recorded<>(event.recorded().meta(), same));
+    return event.with(new Recorded<>(event.recorded().meta(), deduplicated));
   }
 
-  private static <T> T deduplicate(T value, T known) {
-    return value.equals(known) ? known : value;
+  private static <T> T deduplicate(T value, T nodeState) {
+    return value.equals(nodeState) ? nodeState : value;
   }
 
   private Optional<LoggedEvent> findUnnamedEvent(SwarmView view, String kind, String name) {

@@ -299,6 +299,7 @@ final class CauseOfEvent {
         .map(
             revisionEvent ->
                 // Go back to the first revision with the same task spec.
-                RepeatedSpecs.origin(eventHistory, revisionEvent, true).orElse(revisionEvent));
+                RepeatedSpecs.firstWithSameSpec(eventHistory, revisionEvent, true)
+                    .orElse(revisionEvent));
   }
 }

@@ -111,7 +111,7 @@ public record CauseReport(String subject, String state, String reason, List<Line
   }
 
   private static String reason(SwarmView view, Task task) {
-    return SlotStates.lostNode(view, task)
+    return SlotStates.downNodeOf(view, task)
         .map(node -> "its node is down: " + node.status().message())
         .or(() -> unreachableNodeReason(view, task))
         .or(() -> nodeConditionReason(view, task))
@@ -138,7 +138,9 @@ public record CauseReport(String subject, String state, String reason, List<Line
         .map(_ -> "its node does not answer");
   }
 
-  /** Like {@link #of}, but for a service: the report also says how many of its tasks run. */
+  /**
+   * Like {@link #withTaskCount}, but for a service: the report also says how many of its tasks run.
+   */
   public static CauseReport ofService(
       SwarmView now,
       List<LoggedEvent> chain,
@@ -150,10 +152,12 @@ public record CauseReport(String subject, String state, String reason, List<Line
         last.kind() == EntityKind.SERVICE
             ? Optional.of(new ServiceId(last.id())).filter(id -> now.service(id).isPresent())
             : now.task(new TaskId(last.id())).map(task -> task.value().serviceId());
-    return service.map(id -> report.of(now, id, last.kind() == EntityKind.TASK)).orElse(report);
+    return service
+        .map(id -> report.withTaskCount(now, id, last.kind() == EntityKind.TASK))
+        .orElse(report);
   }
 
-  private CauseReport of(SwarmView now, ServiceId service, boolean startsWithTask) {
+  private CauseReport withTaskCount(SwarmView now, ServiceId service, boolean startsWithTask) {
     SlotStates slots = SlotStates.of(now, service);
     long all = slots.running() + slots.missing().size();
     String count = slots.running() + " of " + all + (all == 1 ? " task runs" : " tasks run");
@@ -206,17 +210,17 @@ public record CauseReport(String subject, String state, String reason, List<Line
     Set<Long> serviceChangeCauses = causesOfChanges(chain);
     List<Line> lines = new ArrayList<>();
     int replacements = 0;
-    Instant since = Instant.MIN;
+    Instant firstReplacedAt = Instant.MIN;
     for (LoggedEvent event :
         chain.stream().sorted(Comparator.comparingLong(LoggedEvent::index).reversed()).toList()) {
       Instant time = event.recorded().meta().time();
       switch (event.recorded().event()) {
         case TaskEvent.TaskCreated created when created.replaces() != null -> {
-          since = time;
+          firstReplacedAt = time;
           if (replacements++ == 0) {
             LoggedEvent last = chain.getFirst();
-            boolean isOther = last.kind() == EntityKind.TASK && !last.id().equals(event.id());
-            String who = isOther ? DisplayNames.shortId(event.id()) : "it";
+            boolean isOtherTask = last.kind() == EntityKind.TASK && !last.id().equals(event.id());
+            String who = isOtherTask ? DisplayNames.shortId(event.id()) : "it";
             lines.add(
                 new Line(
                     time,
@@ -233,24 +237,26 @@ public record CauseReport(String subject, String state, String reason, List<Line
         }
         case TaskEvent routine
             when !serviceChangeCauses.contains(event.index())
-                && !CauseChain.assignsAwayFromData(event) -> {}
+                && !CauseChain.leavesVolumesBehind(event) -> {}
         default -> {
           if (replacements > 1) {
             lines.add(
                 earlierReplacementsLine(
-                    since, replacements, event.index() <= now.horizon().index()));
+                    firstReplacedAt, replacements, event.index() <= now.horizon().index()));
           }
           replacements = 0;
           EventSummary summary = EventSummary.of(viewBefore.apply(event.index()), event, masking);
-          String restore = CauseOfEvent.isRestore(event) ? " restored the swarm: " : "";
+          String restoreText = CauseOfEvent.isRestore(event) ? " restored the swarm: " : "";
           lines.add(
               new Line(
-                  time, (restore.isEmpty() ? "" : summary.actor() + restore) + summary.sentence()));
+                  time,
+                  (restoreText.isEmpty() ? "" : summary.actor() + restoreText)
+                      + summary.sentence()));
         }
       }
     }
     if (replacements > 1) {
-      lines.add(earlierReplacementsLine(since, replacements, now.horizon().index() > 0));
+      lines.add(earlierReplacementsLine(firstReplacedAt, replacements, now.horizon().index() > 0));
     }
     return lines;
   }

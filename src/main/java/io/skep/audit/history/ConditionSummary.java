@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 final class ConditionSummary {
   private ConditionSummary() {}
 
-  static String summary(List<NodeCondition> conditions) {
+  static String describeConditions(List<NodeCondition> conditions) {
     return conditions.isEmpty()
         ? "healthy"
         : conditions.stream().map(NodeCondition::summary).collect(Collectors.joining(", "));

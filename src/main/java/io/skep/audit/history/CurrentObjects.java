@@ -39,7 +39,7 @@ record CurrentObjects(SwarmView view) {
       return select(kind, (id, name) -> !text.isEmpty() && name.equals(text)).toList();
     }
     TaskName name = TaskName.of(text);
-    Set<TaskId> composeTasks = Set.copyOf(new ComposeStacks(view).tasksNamed(text));
+    Set<TaskId> composeTasks = Set.copyOf(new ComposeStacks(view).tasksByContainerName(text));
     return tasks(
             (id, task) ->
                 composeTasks.contains(new TaskId(id))

@@ -85,7 +85,7 @@ public record DisplayNames(SwarmView view) {
   }
 
   /** Returns the newest task with a {@linkplain TaskName name} such as {@code web.1}. */
-  public Optional<TaskId> newestTaskIn(String slot) {
+  public Optional<TaskId> newestTaskInSlot(String slot) {
     return new CurrentObjects(view)
         .named(EntityKind.TASK, slot).stream().findFirst().map(task -> new TaskId(task.id()));
   }

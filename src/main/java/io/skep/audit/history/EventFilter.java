@@ -71,7 +71,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
         && isInCategory(query.category(), event)
         && query.since().map(since -> !time.isBefore(since)).orElse(true)
         && query.until().map(until -> !time.isAfter(until)).orElse(true)
-        && query.principal().map(name -> isBy(event, name) || isByNode(event)).orElse(true)
+        && query.principal().map(name -> isByPrincipal(event, name) || isByNode(event)).orElse(true)
         && objects.stream().allMatch(object -> object.test(event));
   }
 
@@ -113,7 +113,7 @@ public final class EventFilter implements Predicate<LoggedEvent> {
   }
 
   /** Matches a principal such as {@code user:root(0)@MANAGER_ID} in full or by its parts. */
-  private static boolean isBy(LoggedEvent event, String principal) {
+  private static boolean isByPrincipal(LoggedEvent event, String principal) {
     String qualified = event.recorded().meta().principal().toString();
     String name = event.recorded().meta().principal().name();
     String withoutNode = name.replaceFirst("@[^@.]*$", "");

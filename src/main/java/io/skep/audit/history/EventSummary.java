@@ -1,7 +1,7 @@
 package io.skep.audit.history;
 
+import static io.skep.audit.history.ConditionSummary.describeConditions;
 import static io.skep.audit.history.ConditionSummary.newMessages;
-import static io.skep.audit.history.ConditionSummary.summary;
 
 import io.skep.audit.difference.Difference;
 import io.skep.audit.difference.Differences;
@@ -158,11 +158,11 @@ public record EventSummary(
       case ClusterEvent event -> SwarmSummary.of(actor, before, logged, event, differ);
       case SecretEvent.SecretUpdated it -> {
         var old = before.shared().secrets().get(new SecretId(logged.id()));
-        yield relabelled(actor, subjectOf(before, after, logged), old, it.spec(), differ);
+        yield labelUpdate(actor, subjectOf(before, after, logged), old, it.spec(), differ);
       }
       case ConfigEvent.ConfigUpdated it -> {
         var old = before.shared().configs().get(new ConfigId(logged.id()));
-        yield relabelled(actor, subjectOf(before, after, logged), old, it.spec(), differ);
+        yield labelUpdate(actor, subjectOf(before, after, logged), old, it.spec(), differ);
       }
       case SubscriptionEvent event ->
           new EventSummary(
@@ -177,7 +177,7 @@ public record EventSummary(
         actor, subject, action, Difference.summary(differences) + suffix, differences);
   }
 
-  private static EventSummary relabelled(
+  private static EventSummary labelUpdate(
       String actor,
       String subject,
       @Nullable Versioned<SealedPayload> old,
@@ -291,7 +291,11 @@ public record EventSummary(
           new EventSummary(
               actor, subject, "repaired its networks", String.join("; ", repaired.repairs()));
       case NodeEvent.NodeConditionsChanged changed ->
-          change(actor, subject, summary(old.conditions()), summary(changed.conditions()))
+          change(
+                  actor,
+                  subject,
+                  describeConditions(old.conditions()),
+                  describeConditions(changed.conditions()))
               .withReason(newMessages(old.conditions(), changed.conditions()));
       case NodeEvent.NodeJoined joined -> new EventSummary(actor, subject, "joined", "");
       case NodeEvent.NodeRemoved removed -> new EventSummary(actor, subject, "removed", "");

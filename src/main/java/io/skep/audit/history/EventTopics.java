@@ -28,20 +28,20 @@ import java.util.function.Function;
 final class EventTopics {
   private static final int MAX_CACHED_TASKS = 100_000;
 
-  private final Function<String, EntityEvents> entities;
+  private final Function<String, EntityEvents> eventsOfEntity;
   private final PastLabels labels;
   private final Map<String, String> serviceOfTask = new HashMap<>();
   private final Map<String, String> requesterByApproval = new HashMap<>();
-  private long policyEventsRead;
+  private long accessEventsRead;
 
-  EventTopics(Function<String, EntityEvents> entities) {
-    this.entities = entities;
-    this.labels = new PastLabels(entities);
+  EventTopics(Function<String, EntityEvents> eventsOfEntity) {
+    this.eventsOfEntity = eventsOfEntity;
+    this.labels = new PastLabels(eventsOfEntity);
   }
 
   /** Returns an event's topic, based on its object's labels right after the event. */
   Topic of(LoggedEvent event) {
-    return PastLabels.setBy(event.recorded().event())
+    return PastLabels.setByEvent(event.recorded().event())
         .map(eventLabels -> Topic.of(kind(event), eventLabels))
         .orElseGet(() -> topicAt(event, event.index()));
   }
@@ -70,7 +70,7 @@ final class EventTopics {
       case TASK -> ofService(serviceOf(event), index);
       case EXEC, REQUEST -> ofRequest(body, author, index); // audit records of API requests
       case REFUSAL -> Topic.ownedBy(author);
-      case ACCESS -> ofPolicy(body);
+      case ACCESS -> ofAccessEvent(body);
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null); // a new Raft leader
       case DEPLOYMENT -> ofDeployment(event);
@@ -81,7 +81,7 @@ final class EventTopics {
   }
 
   private Topic ofDeployment(LoggedEvent event) {
-    return entities
+    return eventsOfEntity
         .apply(event.persistenceId())
         .between(1, 1)
         .findFirst()
@@ -142,13 +142,13 @@ final class EventTopics {
             creation(event)
                 .or(
                     () ->
-                        entities
+                        eventsOfEntity
                             .apply(event.persistenceId())
                             .between(1, 1)
                             .findFirst()
                             .flatMap(first -> creation(LoggedEvents.of(first))))
                 // A one-off task (skep run) counts for the service it was started from.
-                .map(created -> OneOffNames.originService(created.serviceId()).value())
+                .map(created -> OneOffNames.realServiceId(created.serviceId()).value())
                 .orElse(""));
   }
 
@@ -159,7 +159,7 @@ final class EventTopics {
   }
 
   /** All events of an approval belong to the client that requested it. */
-  private Topic ofPolicy(Object event) {
+  private Topic ofAccessEvent(Object event) {
     return switch (event) {
       case AccessEvent.ApprovalRequested request -> Topic.ownedBy(request.subject());
       case AccessEvent.OfApproval step ->
@@ -170,11 +170,11 @@ final class EventTopics {
 
   private Optional<String> requester(String approval) {
     if (!requesterByApproval.containsKey(approval)) {
-      EntityEvents events = entities.apply(EntityKind.ACCESS.persistenceId(Policy.ID));
+      EntityEvents events = eventsOfEntity.apply(EntityKind.ACCESS.persistenceId(Policy.ID));
       long last = events.lastSequenceNr();
-      if (last > policyEventsRead) {
+      if (last > accessEventsRead) {
         events
-            .between(policyEventsRead + 1, last)
+            .between(accessEventsRead + 1, last)
             .forEach(
                 each -> {
                   if (LoggedEvents.of(each).recorded().event()
@@ -183,7 +183,7 @@ final class EventTopics {
                   }
                 });
       }
-      policyEventsRead = last;
+      accessEventsRead = last;
     }
     return Optional.ofNullable(requesterByApproval.get(approval));
   }

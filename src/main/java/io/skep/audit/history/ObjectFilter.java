@@ -172,8 +172,8 @@ final class ObjectFilter implements Predicate<LoggedEvent> {
                   && event instanceof DataEvent.OfVolume it
                   && it.target().volume().equals(nameOrId));
       case TaskCreated created when servicesOnly -> // includes the tasks of skep run
-          OneOffNames.originName(created.serviceName()).equals(nameOrId)
-              || matchesId(OneOffNames.originService(created.serviceId()).value());
+          OneOffNames.realServiceName(created.serviceName()).equals(nameOrId)
+              || matchesId(OneOffNames.realServiceId(created.serviceId()).value());
       case Object any when servicesOnly && first.kind() != EntityKind.SERVICE -> false;
       case Object any when !kinds.contains(first.kind()) -> false;
       case TaskCreated created -> matchesId(first.id()) || matchesTask(first, created.nodeId());

@@ -36,7 +36,7 @@ final class PastLabels {
   }
 
   /** Returns the labels that an event sets on its object; empty if the event has no spec. */
-  static Optional<Map<String, String>> setBy(Object event) {
+  static Optional<Map<String, String>> setByEvent(Object event) {
     return switch (event) {
       case ServiceEvent.ServiceCreated it -> labelsOrEmptyMap(it.spec().labels());
       case ServiceEvent.ServiceUpdated it -> labelsOrEmptyMap(it.spec().labels());
@@ -68,12 +68,12 @@ final class PastLabels {
       return cached.labels();
     }
     EntityEvents events = entities.apply(persistenceId);
-    LabelSpan earlier = cached != null && cached.from() <= index ? cached : null;
-    long knownSequenceNr = earlier == null ? 0 : earlier.sequenceNr();
+    LabelSpan cachedEarlier = cached != null && cached.from() <= index ? cached : null;
+    long knownSequenceNr = cachedEarlier == null ? 0 : cachedEarlier.sequenceNr();
     long sequenceNr = lastMatching(events, knownSequenceNr, event -> event.index() <= index);
     Optional<Map<String, String>> labels =
         newestLabels(persistenceId, events, sequenceNr, knownSequenceNr + 1)
-            .or(() -> earlier == null ? Optional.empty() : earlier.labels());
+            .or(() -> cachedEarlier == null ? Optional.empty() : cachedEarlier.labels());
     if (cache.size() > MAX_CACHE_SIZE) {
       cache.clear();
     }
@@ -123,7 +123,7 @@ final class PastLabels {
   }
 
   private static Optional<Map<String, String>> labels(StoredEvent event) {
-    return setBy(LoggedEvents.of(event).recorded().event());
+    return setByEvent(LoggedEvents.of(event).recorded().event());
   }
 
   /** Binary search for the last sequence number that passes, given one that is known to pass. */

@@ -45,7 +45,7 @@ public final class RepeatedSpecs {
    * Returns the event that introduced the spec which this event repeats; empty if the spec is new.
    * With {@code taskSpecOnly}, scaling and restarts count as repeats too.
    */
-  static Optional<LoggedEvent> origin(
+  static Optional<LoggedEvent> firstWithSameSpec(
       EventHistory history, LoggedEvent event, boolean taskSpecOnly) {
     ServiceSpec spec = specOf(event.recorded().event()).orElse(null);
     if (spec == null || spec.runsToCompletion()) {

@@ -46,7 +46,7 @@ final class RequestSummary {
     parts.addAll(outcome(meta, event.at(), event.action().equals("leave") ? null : event.status()));
     return new EventSummary(
         actor,
-        event.task().isEmpty() ? (event.kind() + " " + event.name()).strip() : task(event),
+        event.task().isEmpty() ? (event.kind() + " " + event.name()).strip() : taskLabel(event),
         event.status() == 0
             ? "asked to " + event.action()
             : event.status() >= 300 || event.details().contains(RequestServed.FAILED)
@@ -87,7 +87,7 @@ final class RequestSummary {
   }
 
   /** Returns the task's name with a short ID in place of the full one, as in "web.1 (ID)". */
-  private static String task(RequestServed event) {
+  private static String taskLabel(RequestServed event) {
     return event.name().replace("." + event.task(), "")
         + " ("
         + DisplayNames.shortId(event.task())

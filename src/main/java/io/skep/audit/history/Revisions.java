@@ -33,7 +33,7 @@ public final class Revisions {
   private final List<Revision> pending = new ArrayList<>();
 
   /** Whether the first pending revision started a rollout, instead of keeping old canaries. */
-  private boolean ownsRollout;
+  private boolean firstStartedRollout;
 
   private Revisions(long first, LongSupplier lastTargetChange) {
     this.nextNumber = first;
@@ -72,12 +72,12 @@ public final class Revisions {
     long number = info.revisionOr(nextNumber); // only automatic updates store their number
     boolean keepsCanaries = event instanceof ServiceUpdated it && it.canaries() == CanaryStep.KEEP;
     List<Revision> finished = List.of();
-    if (keepsCanaries && ownsRollout && pending.size() <= MAX_ROLLOUT_SPAN) {
+    if (keepsCanaries && firstStartedRollout && pending.size() <= MAX_ROLLOUT_SPAN) {
       pending.set(0, pending.getFirst().withRolloutUntil(number));
     } else {
       finished = List.copyOf(pending);
       pending.clear();
-      ownsRollout = !keepsCanaries;
+      firstStartedRollout = !keepsCanaries;
     }
     pending.add(newRevision(logged, info, number));
     nextNumber = number + 1;
@@ -94,7 +94,7 @@ public final class Revisions {
         Revision last = pending.removeLast();
         pending.add(last.with(last.rolloutStatus(), update.registryAuth()));
       }
-    } else if (ownsRollout) {
+    } else if (firstStartedRollout) {
       pending.set(0, amended(pending.getFirst(), event));
     }
   }
@@ -151,11 +151,11 @@ public final class Revisions {
 
   /** Returns the revision that a rollback restored; null if it is no longer in the log. */
   private @Nullable Long rollbackTarget(ServiceRolledBack rollback) {
-    Long named = rollback.toRevision();
-    if (named != null) {
-      return named;
+    Long explicitTarget = rollback.toRevision();
+    if (explicitTarget != null) {
+      return explicitTarget;
     }
-    long change = lastTargetChange.getAsLong();
-    return change == 0 ? null : Math.max(1, change - 1);
+    long changingRevision = lastTargetChange.getAsLong();
+    return changingRevision == 0 ? null : Math.max(1, changingRevision - 1);
   }
 }

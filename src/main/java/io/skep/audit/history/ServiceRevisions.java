@@ -81,13 +81,13 @@ public final class ServiceRevisions {
 
   /** Derives the last revision number by counting back to a marked event, or to the first event. */
   private static long countRevisions(RevisionEvent last, Iterator<RevisionEvent> earlier) {
-    long later = 0;
+    long laterCount = 0;
     RevisionEvent revisionEvent = last;
     while (revisionEvent.mark().automatic() == null && earlier.hasNext()) {
       revisionEvent = earlier.next();
-      later++;
+      laterCount++;
     }
-    return revisionEvent.mark().revisionOr(1) + later;
+    return revisionEvent.mark().revisionOr(1) + laterCount;
   }
 
   public long newest() {
@@ -121,11 +121,11 @@ public final class ServiceRevisions {
 
   /** Finds a marked revision. No event creates two revisions, so skipping never overshoots. */
   private Optional<Position> findMarked(long revision) {
-    long number = revision;
-    while (number <= newest.sequenceNr()) {
+    long sequenceNr = revision;
+    while (sequenceNr <= newest.sequenceNr()) {
       Optional<Position> probe =
           events
-              .between(number, number)
+              .between(sequenceNr, sequenceNr)
               .findFirst()
               .flatMap(RevisionEvent::of)
               .filter(revisionEvent -> revisionEvent.mark().automatic() != null)
@@ -133,7 +133,7 @@ public final class ServiceRevisions {
       if (probe.isEmpty() || probe.get().revision() >= revision) {
         return probe.filter(position -> position.revision() == revision);
       }
-      number += revision - probe.get().revision();
+      sequenceNr += revision - probe.get().revision();
     }
     return Optional.empty();
   }
@@ -141,9 +141,9 @@ public final class ServiceRevisions {
   /** Finds a revision by counting from the first event. Stops at events that retention removed. */
   private Optional<Position> findByCounting(long revision) {
     long counted = 0;
-    Iterator<StoredEvent> first = events.from(lowestSequenceNr).iterator();
-    for (long expected = 1; first.hasNext(); expected++) {
-      StoredEvent event = first.next();
+    Iterator<StoredEvent> oldestFirst = events.from(lowestSequenceNr).iterator();
+    for (long expected = 1; oldestFirst.hasNext(); expected++) {
+      StoredEvent event = oldestFirst.next();
       if (event.isEmptied() || event.sequenceNr() != expected) {
         break;
       }
@@ -157,12 +157,12 @@ public final class ServiceRevisions {
 
   /** Returns all retained revisions, oldest first and read lazily. */
   public Stream<Entry> all() {
-    AtomicReference<@Nullable Revision> before = new AtomicReference<>();
+    AtomicReference<@Nullable Revision> previous = new AtomicReference<>();
     return Revisions.from(
             oldestRevision(),
             () -> lowestSequenceNr > 1 ? 0 : 1,
             deserialize(events.between(lowestSequenceNr, events.lastSequenceNr())))
-        .map(revision -> new Entry(revision, before.getAndSet(revision), null));
+        .map(revision -> new Entry(revision, previous.getAndSet(revision), null));
   }
 
   /** Returns the number of the first revision that is not in the archive. */
@@ -181,16 +181,16 @@ public final class ServiceRevisions {
   }
 
   /** The revisions from {@code first} to {@code last}, and the one that precedes them. */
-  private record Span(@Nullable Position before, long first, Position last) {}
+  private record Span(@Nullable Position previous, long first, Position last) {}
 
   /**
    * Returns at most {@code limit} entries with the newest revisions below the given one. With
    * {@code collapse}, a series of runs or scalings is one entry.
    */
-  public RevisionPage page(long before, int limit, boolean collapse) {
+  public RevisionPage page(long belowRevision, int limit, boolean collapse) {
     RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, newest);
     List<Span> spans = new ArrayList<>();
-    Optional<Position> next = cursor.backTo(before - 1);
+    Optional<Position> next = cursor.backTo(belowRevision - 1);
     int unmarked = 0;
     while (next.isPresent() && spans.size() < limit && unmarked < MAX_UNMARKED_PER_PAGE) {
       Position last = next.get();
@@ -213,8 +213,8 @@ public final class ServiceRevisions {
   }
 
   private Stream<Entry> entries(List<Span> spans) {
-    Position start = spans.isEmpty() ? null : spans.getFirst().before();
-    AtomicReference<@Nullable Revision> before =
+    Position start = spans.isEmpty() ? null : spans.getFirst().previous();
+    AtomicReference<@Nullable Revision> previous =
         new AtomicReference<>(start == null ? null : read(start));
     return spans.stream()
         .map(
@@ -224,7 +224,7 @@ public final class ServiceRevisions {
                   span.first() == last.number()
                       ? null
                       : new Series(span.first(), seriesStartTime(span));
-              return new Entry(last, before.getAndSet(last), series);
+              return new Entry(last, previous.getAndSet(last), series);
             });
   }
 
@@ -233,11 +233,11 @@ public final class ServiceRevisions {
    * but a copy of the log may lack the event altogether.
    */
   private @Nullable Instant seriesStartTime(Span span) {
-    Position before = span.before();
-    if (before == null || before.revision() != span.first() - 1) {
+    Position previous = span.previous();
+    if (previous == null || previous.revision() != span.first() - 1) {
       return null;
     }
-    long expected = before.sequenceNr() + 1;
+    long expected = previous.sequenceNr() + 1;
     for (var later = events.from(expected).iterator(); later.hasNext(); expected++) {
       StoredEvent event = later.next();
       if (event.sequenceNr() != expected) {

@@ -45,19 +45,19 @@ record SlotStates(long running, List<TaskId> missing) {
   private static boolean isRunning(SwarmView view, Task task) {
     return task.isRunning()
         && task.desired() == TaskState.RUNNING
-        && lostNode(view, task).isEmpty();
+        && downNodeOf(view, task).isEmpty();
   }
 
   private static boolean isMissing(SwarmView view, Task task) {
     return switch (task.outcome()) {
-      case NOT_ENDED -> task.isWanted() || lostNode(view, task).isPresent();
+      case NOT_ENDED -> task.isWanted() || downNodeOf(view, task).isPresent();
       case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN, NODE_LOST -> true;
       case COMPLETED, VOLUME_LOST, STOPPED -> false;
     };
   }
 
   /** Returns the task's node if that node is down and the task has not ended. */
-  static Optional<Node> lostNode(SwarmView view, Task task) {
+  static Optional<Node> downNodeOf(SwarmView view, Task task) {
     NodeId node = task.nodeId();
     return node == null || task.state().isTerminal()
         ? Optional.empty()

@@ -204,14 +204,14 @@ public final class ViewDiff {
       } else if (old != null && current == null) {
         changes.add(old.change(name, How.REMOVED, old.summary(), old));
       } else if (old != null && current != null) {
-        String replaced = old.id().equals(current.id()) ? "" : ", another task";
-        String summary =
+        String replacedNote = old.id().equals(current.id()) ? "" : ", another task";
+        String transition =
             old.summary().equals(current.summary())
                 ? ""
                 : old.summary() + " -> " + current.summary();
-        if (!summary.isEmpty() || !replaced.isEmpty()) {
-          String all = summary.isEmpty() ? current.summary() : summary;
-          changes.add(current.change(name, How.CHANGED, all + replaced, old));
+        if (!transition.isEmpty() || !replacedNote.isEmpty()) {
+          String description = transition.isEmpty() ? current.summary() : transition;
+          changes.add(current.change(name, How.CHANGED, description + replacedNote, old));
         }
       }
     }

@@ -42,7 +42,7 @@ public final class WaitReport {
             ? view.task(new TaskId(last.id())).map(entry -> entry.value())
             : Optional.empty();
     String wait =
-        task.filter(it -> it.status().err() == null && SlotStates.lostNode(view, it).isEmpty())
+        task.filter(it -> it.status().err() == null && SlotStates.downNodeOf(view, it).isEmpty())
             .flatMap(it -> TaskWaits.overdueReason(view, it, now))
             .orElse("");
     if (!reason.contains(wait)) {
@@ -50,25 +50,27 @@ public final class WaitReport {
     }
     Optional<TaskId> stuck = service.flatMap(id -> TaskWaits.overdueToStop(view, id, now));
     if (stuck.isPresent() && !reason.contains(" has not stopped: ")) {
-      Task old = view.task(stuck.get()).orElseThrow().value();
+      Task stuckTask = view.task(stuck.get()).orElseThrow().value();
       DisplayNames names = new DisplayNames(view);
       reason +=
           "; %s%s has not stopped: %s"
               .formatted(
-                  names.task(stuck.get(), old),
-                  Optional.ofNullable(old.nodeId()).map(id -> " on " + names.node(id)).orElse(""),
-                  TaskWaits.overdueReason(view, old, now).orElse(""));
+                  names.task(stuck.get(), stuckTask),
+                  Optional.ofNullable(stuckTask.nodeId())
+                      .map(id -> " on " + names.node(id))
+                      .orElse(""),
+                  TaskWaits.overdueReason(view, stuckTask, now).orElse(""));
     }
     if ((task.isEmpty() || stuck.isPresent()) && !reason.contains(" has not started: ")) {
       String existingReason = reason;
       reason += service.map(id -> blockedUpdate(view, id, now, existingReason)).orElse("");
     }
-    String move = service.map(id -> lastMove(view, id)).orElse("");
+    String move = service.map(id -> describeLastMove(view, id)).orElse("");
     reason += (reason.isEmpty() || move.isEmpty() ? "" : "; ") + move;
     return new CauseReport(report.subject(), report.state(), reason, report.causes());
   }
 
-  private static String lastMove(SwarmView view, ServiceId id) {
+  private static String describeLastMove(SwarmView view, ServiceId id) {
     String name = view.service(id).map(it -> it.value().name()).orElse("");
     Moves moves = view.shared().moves();
     for (MoveId each : moves.newestFirst()) {

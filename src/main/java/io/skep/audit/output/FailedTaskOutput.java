@@ -55,7 +55,7 @@ public final class FailedTaskOutput implements AutoCloseable {
   private final Context context;
   private final OutputStore store;
   private final ViewListener removalListener = this::onEvents;
-  private volatile @Nullable OutputLeader term;
+  private volatile @Nullable OutputLeader leader;
 
   /** Opens this manager's copy; does not block. */
   public FailedTaskOutput(Context context, OutputFiles files) {
@@ -73,24 +73,24 @@ public final class FailedTaskOutput implements AutoCloseable {
   public Runnable startOnLeader(Consumer<Throwable> onFailure) {
     OutputLeader started = new OutputLeader(context, store, onFailure);
     started.start(onFailure);
-    term = started;
+    leader = started;
     return started::stop;
   }
 
   /** Returns a service's stored output. Blocks, and may throw {@link Unavailable}. */
   public ServiceOutput read(ServiceId service) {
-    return awaitTerm().read(service);
+    return awaitLeader().read(service);
   }
 
   /** Returns once a majority of managers has removed the output. May throw {@link Unavailable}. */
   public Removed remove(ServiceId service) {
-    return awaitTerm().remove(service);
+    return awaitLeader().remove(service);
   }
 
-  private OutputLeader awaitTerm() {
+  private OutputLeader awaitLeader() {
     long deadline = System.nanoTime() + LEADER_START_TIMEOUT.toNanos();
     while (deadline - System.nanoTime() > 0) {
-      OutputLeader current = term;
+      OutputLeader current = leader;
       if (current != null && !current.hasEnded()) {
         return current;
       }

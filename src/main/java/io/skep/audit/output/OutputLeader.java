@@ -40,7 +40,7 @@ final class OutputLeader implements ViewListener {
   private final OutputReplicator replicator;
   private final OutputCollector collector;
   private final Semaphore cleanupSignal = new Semaphore(0);
-  private volatile boolean ended;
+  private volatile boolean termEnded;
 
   OutputLeader(FailedTaskOutput.Context context, OutputStore store, Consumer<Throwable> onFailure) {
     this.context = context;
@@ -66,7 +66,7 @@ final class OutputLeader implements ViewListener {
   }
 
   void stop() {
-    ended = true;
+    termEnded = true;
     context.view().removeListener(this);
     collector.stop();
     replicator.stop();
@@ -74,7 +74,7 @@ final class OutputLeader implements ViewListener {
   }
 
   boolean hasEnded() {
-    return ended;
+    return termEnded;
   }
 
   @Override
@@ -179,7 +179,7 @@ final class OutputLeader implements ViewListener {
   private void cleanupLoop() {
     var _ = replicator.awaitMajorityMerged(MAJORITY_TIMEOUT);
     try {
-      while (!ended) {
+      while (!termEnded) {
         Map.copyOf(store.summaries())
             .forEach(
                 (service, summary) ->
@@ -192,12 +192,12 @@ final class OutputLeader implements ViewListener {
     }
   }
 
-  private void cleanUp(ServiceId service, Instant oldest) {
+  private void cleanUp(ServiceId service, Instant oldestFailure) {
     Instant cutoff = expiryCutoff();
     boolean changed =
         disabledReason(service).isPresent()
             ? store.update(service, output -> output.cleared(context.clock().instant()))
-            : !oldest.isAfter(cutoff)
+            : !oldestFailure.isAfter(cutoff)
                 && store.update(service, output -> output.withoutEntriesUntil(cutoff));
     if (changed) {
       replicator.onLocalChange(service);

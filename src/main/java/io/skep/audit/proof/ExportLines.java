@@ -95,7 +95,7 @@ public final class ExportLines {
     return line(json.toString());
   }
 
-  public static byte[] kept(byte[] leaf, byte @Nullable [] payload) {
+  public static byte[] keptEvent(byte[] leaf, byte @Nullable [] payload) {
     return event(KEPT_PREFIX, leaf, payload);
   }
 

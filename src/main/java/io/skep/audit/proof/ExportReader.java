@@ -48,7 +48,7 @@ final class ExportReader {
   }
 
   /** The end of the file, or a line that cannot be parsed. */
-  enum None implements Line {
+  enum NoLine implements Line {
     END,
     UNREADABLE
   }
@@ -89,7 +89,7 @@ final class ExportReader {
   Line next() throws IOException, VerificationException {
     try {
       String line = isPlainText ? readPlainLine() : in.readLine();
-      return line == null ? None.END : parse(line);
+      return line == null ? NoLine.END : parse(line);
     } catch (ZipException | EOFException | LineLimitReader.ExceededException e) {
       throw new VerificationException(
           "the file is damaged or cut off after event " + lastEventIndex + ": " + e.getMessage());
@@ -112,7 +112,7 @@ final class ExportReader {
   }
 
   @Nullable Event nextEvent() throws IOException, VerificationException {
-    for (Line line = next(); line != None.END; line = next()) {
+    for (Line line = next(); line != NoLine.END; line = next()) {
       if (line instanceof Event event) {
         return event;
       }
@@ -131,10 +131,10 @@ final class ExportReader {
         return new RepeatedEvent(parseEvent(line, ExportLines.KEPT_PREFIX.length()));
       }
       return line.length() > MAX_JSON_LINE_LENGTH
-          ? None.UNREADABLE
+          ? NoLine.UNREADABLE
           : new JsonLine(PlainJson.MAPPER.readTree(bytes(line)), line);
     } catch (IOException | IllegalArgumentException e) {
-      return None.UNREADABLE;
+      return NoLine.UNREADABLE;
     }
   }
 
@@ -143,19 +143,19 @@ final class ExportReader {
       int end = line.length() - ExportLines.EMPTIED_SUFFIX.length();
       return new Event(bytes(line.substring(start, end)), null);
     }
-    int leaf = line.lastIndexOf(ExportLines.PAYLOAD_PREFIX);
-    int payload = leaf + ExportLines.PAYLOAD_PREFIX.length();
+    int leafEnd = line.lastIndexOf(ExportLines.PAYLOAD_PREFIX);
+    int payloadStart = leafEnd + ExportLines.PAYLOAD_PREFIX.length();
     int end = line.length() - ExportLines.PAYLOAD_SUFFIX.length();
-    if (leaf < 0 || end < payload || !line.endsWith(ExportLines.PAYLOAD_SUFFIX)) {
+    if (leafEnd < 0 || end < payloadStart || !line.endsWith(ExportLines.PAYLOAD_SUFFIX)) {
       throw new IllegalArgumentException("not an event");
     }
-    byte[] content = Base64.getDecoder().decode(bytes(line.substring(payload, end)));
+    byte[] content = Base64.getDecoder().decode(bytes(line.substring(payloadStart, end)));
     // Rejects non-canonical base64, because the decoder ignores padding and spare trailing bits.
     byte[] tail = Arrays.copyOfRange(content, content.length / 3 * 3, content.length);
     if (!line.endsWith(Base64.getEncoder().encodeToString(tail) + ExportLines.PAYLOAD_SUFFIX)) {
       throw new IllegalArgumentException("not the usual base64");
     }
-    return new Event(bytes(line.substring(start, leaf)), content);
+    return new Event(bytes(line.substring(start, leafEnd)), content);
   }
 
   private static byte[] bytes(String line) {

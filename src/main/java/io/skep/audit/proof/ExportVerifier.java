@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.audit.proof.ExportReader.Event;
 import io.skep.audit.proof.ExportReader.JsonLine;
 import io.skep.audit.proof.ExportReader.Line;
-import io.skep.audit.proof.ExportReader.None;
+import io.skep.audit.proof.ExportReader.NoLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -173,7 +173,7 @@ public final class ExportVerifier {
     if (verifier.start.archivedIndex() > 0) {
       verifier.verifyKept(progress);
     }
-    Instant last = verifier.verify(known == null ? EMPTY_LOG : known, progress);
+    Instant last = verifier.verifyEvents(known == null ? EMPTY_LOG : known, progress);
     return new Verified(
         verifier.checkpoint,
         verifier.signers,
@@ -240,7 +240,7 @@ public final class ExportVerifier {
   private static final KnownCheckpoint EMPTY_LOG =
       new KnownCheckpoint("an empty log", new Checkpoint("", 0, Hash.EMPTY));
 
-  private @Nullable Instant verify(KnownCheckpoint known, Progress progress)
+  private @Nullable Instant verifyEvents(KnownCheckpoint known, Progress progress)
       throws IOException, VerificationException {
     long size = checkpoint.size();
     long knownSize = known.checkpoint().size();
@@ -255,13 +255,13 @@ public final class ExportVerifier {
       Tile tile = nextTile(tilesMatchRoot);
       GapGroup group = new GapGroup(tile.name());
       for (Hash hash : tile.hashes()) {
-        last = verify(hash, group, progress);
+        last = verifyEvent(hash, group, progress);
         requirePrefix(known);
       }
       requireSigned(group, tile.gaps());
       progress.onProgress(tree.size(), size);
     }
-    if (in.next() != None.END) {
+    if (in.next() != NoLine.END) {
       throw new VerificationException("something was added after event " + size + ", the last one");
     }
     if (!tree.root().equals(checkpoint.root())) {
@@ -289,18 +289,18 @@ public final class ExportVerifier {
   private Hash readLeadingTiles() throws IOException, VerificationException {
     long fullTiles = checkpoint.size() / TilePath.WIDTH;
     long first = start.archivedIndex() / TilePath.WIDTH;
-    CompactRange upper = CompactRange.of(first, start.tree().peaks());
+    CompactRange treeOfTiles = CompactRange.of(first, start.tree().peaks());
     for (long block = first; block < fullTiles; block = first + tileRoots.size()) {
       tileRoots.addAll(
           readTile(1, TilePath.containing(block, fullTiles), (int) (block % TilePath.WIDTH))
               .hashes());
     }
-    tileRoots.forEach(upper::append);
+    tileRoots.forEach(treeOfTiles::append);
     int partialWidth = (int) (checkpoint.size() % TilePath.WIDTH);
     if (partialWidth > 0) {
       lastTile = readTile(0, new TilePath(fullTiles, partialWidth), 0);
     }
-    CompactRange all = CompactRange.of(fullTiles * TilePath.WIDTH, upper.peaks());
+    CompactRange all = CompactRange.of(fullTiles * TilePath.WIDTH, treeOfTiles.peaks());
     lastTile.hashes().forEach(all::append);
     return all.root();
   }
@@ -342,7 +342,7 @@ public final class ExportVerifier {
     return tile;
   }
 
-  private Instant verify(Hash expected, GapGroup group, Progress progress)
+  private Instant verifyEvent(Hash expected, GapGroup group, Progress progress)
       throws IOException, VerificationException {
     long index = tree.size() + 1;
     Line line = in.next();
@@ -369,7 +369,7 @@ public final class ExportVerifier {
   /** Describes how an event was tampered with, as far as the following line reveals it. */
   private String describeMismatch(long index, Line found, Hash expected)
       throws IOException, VerificationException {
-    if (found == None.END) {
+    if (found == NoLine.END) {
       return "events %d to %d were removed".formatted(index, checkpoint.size());
     }
     boolean expectedComesNext =

@@ -19,7 +19,7 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   public static void readAll(InputStream file, Consumer<ExportedEvent> reader)
       throws IOException, VerificationException {
     ExportReader in = new ExportReader(file);
-    for (ExportReader.Line line = in.next(); line != ExportReader.None.END; line = in.next()) {
+    for (ExportReader.Line line = in.next(); line != ExportReader.NoLine.END; line = in.next()) {
       if ((line instanceof ExportReader.RepeatedEvent kept ? kept.event() : line)
           instanceof ExportReader.Event next) {
         // the Merkle tree leaf holds the metadata

@@ -59,9 +59,9 @@ public record AuditRecordWriter(LiveView view, Commands commands, InstantSource 
 
   private CompletionStage<Void> write(NodeId node, boolean isFromLeader, RequestRecord record) {
     RequestServed served = sanitize(node, record.served());
-    String request = record.id().replaceAll("[^a-z0-9]", "");
+    String requestId = record.id().replaceAll("[^a-z0-9]", "");
     String entity =
-        sharedEntityId(served.action(), served.task()).orElse(request + "-" + node.value());
+        sharedEntityId(served.action(), served.task()).orElse(requestId + "-" + node.value());
     Principal client = record.principal();
     Meta meta =
         new Meta(
@@ -69,7 +69,7 @@ public record AuditRecordWriter(LiveView view, Commands commands, InstantSource 
             !client.isClient()
                 ? Principal.node(node)
                 : isFromLeader ? client : client.viaManager(node), // adds "@node" to the name
-            Cause.command(request, record.request()),
+            Cause.command(requestId, record.request()),
             isManager(node) ? record.approved() : null); // a second person's approval
     List<String> command = record.command(); // run in a container, as by exec; else null
     CompletionStage<CommandResult> result =
@@ -129,10 +129,10 @@ public record AuditRecordWriter(LiveView view, Commands commands, InstantSource 
         foreign ? "" : served.task(),
         foreign
             ? ""
-            : task == null ? served.service() : OneOffNames.originService(task.serviceId()).value(),
+            : task == null ? served.service() : OneOffNames.realServiceId(task.serviceId()).value(),
         foreign
             ? ""
-            : task == null ? served.serviceName() : OneOffNames.originName(task.serviceName()),
+            : task == null ? served.serviceName() : OneOffNames.realServiceName(task.serviceName()),
         served.details(),
         node.value(),
         served.at(),

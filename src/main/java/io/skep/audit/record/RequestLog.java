@@ -97,7 +97,7 @@ public final class RequestLog implements AutoCloseable {
   public synchronized OpenRequest begin(RequestRecord record) {
     Spool current = closed ? null : spool().orElse(null);
     if (current == null || !current.begin(record)) { // false if the spool is full
-      resume();
+      startSender();
       return outcome -> {};
     }
     return outcome -> end(current, record, outcome);
@@ -107,7 +107,7 @@ public final class RequestLog implements AutoCloseable {
       Spool current, RequestRecord begun, Optional<RequestRecord> outcome) {
     if (!closed && spool().filter(current::equals).isPresent()) {
       outcome.ifPresentOrElse(current::end, () -> current.remove(List.of(begun)));
-      resume();
+      startSender();
     }
   }
 
@@ -142,7 +142,7 @@ public final class RequestLog implements AutoCloseable {
   }
 
   /** Starts sending the pending records, such as those from before a restart. */
-  public synchronized void resume() {
+  public synchronized void startSender() {
     if (sender == null && !closed && pendingCount() > 0) {
       sender = Thread.ofVirtual().name("records").start(this::deliver);
     }

@@ -153,8 +153,8 @@ public final class ReplayCheck implements ViewCheckpoints.Listener, AutoCloseabl
         .formatted(previousIndex + 1, view.index(), parts, changes);
   }
 
-  private static Optional<String> compareWithLeader(SwarmView view, ViewDigest leaderDigests) {
-    String parts = differingParts(ViewDigest.of(view), leaderDigests);
+  private static Optional<String> compareWithLeader(SwarmView view, ViewDigest leaderDigest) {
+    String parts = differingParts(ViewDigest.of(view), leaderDigest);
     return parts.isEmpty()
         ? Optional.empty()
         : Optional.of(

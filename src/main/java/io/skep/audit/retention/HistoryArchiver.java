@@ -151,7 +151,8 @@ public final class HistoryArchiver {
         from == 0 ? Optional.empty() : Optional.of(ArchiveRecord.read(log, from));
     String owner = owner(current);
     requireOutsideDataDir(archive.directory());
-    archive.claim(owner, previous.filter(it -> it.archived().owner().equals(owner)).isPresent());
+    archive.claimDirectory(
+        owner, previous.filter(it -> it.archived().owner().equals(owner)).isPresent());
     Piece piece = lastWritten;
     long last =
         piece != null && piece.firstIndex() == from + 1
@@ -162,16 +163,16 @@ public final class HistoryArchiver {
     }
     SignedTree tree = signedTree().at(last);
     Instant time = log.get(last).orElseThrow().writtenAt();
-    List<StateRecorded> parts = ArchiveRecord.parts(verifiedState(tree, last, previous));
+    List<StateRecorded> stateParts = ArchiveRecord.parts(verifiedState(tree, last, previous));
     piece = Piece.of(from + 1, last, time, tree.root());
     if (!piece.equals(lastWritten) || !Files.exists(archive.directory().resolve(piece.name()))) {
       write(archive, piece, tree);
       lastWritten = piece;
     }
-    parts.forEach(this::record);
+    stateParts.forEach(this::record);
     record(
         new HistoryArchived(
-            last, time, piece.name(), owner, parts.size(), tree.verifierKey().toString()));
+            last, time, piece.name(), owner, stateParts.size(), tree.verifierKey().toString()));
     finishRemoval();
     LOG.info("moved {} to the archive in {}", piece, archive.directory());
     return true;
@@ -197,13 +198,13 @@ public final class HistoryArchiver {
   /** Returns the next piece's last index by the size or age limit; {@code from} if none is due. */
   private long dueIndex(SwarmView current, long from) {
     Instant time = clock.instant();
-    long objects =
+    long objectCount =
         (long) current.tasks().size() + current.services().size() + current.nodes().size();
     NextPiece next =
         new NextPiece(
             from,
             current.index(),
-            Math.max(retainedCount, objects),
+            Math.max(retainedCount, objectCount),
             current.horizon().index(),
             lastAllowedIndex(current, time));
     return Math.max(
@@ -261,16 +262,18 @@ public final class HistoryArchiver {
     if (pastView.index() != last || pastView.horizon().isAhead()) {
       throw new CancellationException("the state after event " + last + " is not known yet");
     }
-    Set<String> destroyed =
+    Set<String> destroyedKeys =
         new LinkedHashSet<>(previous.map(it -> it.state().destroyedKeys()).orElse(List.of()));
     history.forEach(
         log.lastArchivedIndex(),
         last,
         event -> DestroyedKeys.canDestroyKey(event.persistenceId()),
-        event -> DestroyedKeys.removedObjects(event).forEach(destroyed::add));
+        event -> DestroyedKeys.removedObjects(event).forEach(destroyedKeys::add));
     ArchivedState state =
         new ArchivedState(
-            pastView, Base64.getEncoder().encodeToString(tree.rightEdge()), List.copyOf(destroyed));
+            pastView,
+            Base64.getEncoder().encodeToString(tree.hashesToExtend()),
+            List.copyOf(destroyedKeys));
     if (!ViewFormat.fromGzip(new ByteArrayInputStream(ViewFormat.toGzip(state))).equals(state)) {
       throw new IOException(
           "the state after event " + last + " would not be read as it is; report this");

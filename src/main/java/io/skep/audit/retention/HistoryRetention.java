@@ -144,7 +144,7 @@ public final class HistoryRetention {
     Instant now = clock.instant();
     long last = view.current().index();
     // Events stay at least as long as the idempotency keys of API requests are remembered.
-    Optional<Duration> age = settings.age().map(this::raiseToIdempotencyTtl);
+    Optional<Duration> age = settings.age().map(this::atLeastIdempotencyTtl);
     long lastExpired = age.map(limit -> lastIndexAt(now.minus(limit), last)).orElse(0L);
     boolean overdue =
         age.isPresent()
@@ -161,7 +161,7 @@ public final class HistoryRetention {
         : 0;
   }
 
-  private Duration raiseToIdempotencyTtl(Duration age) {
+  private Duration atLeastIdempotencyTtl(Duration age) {
     return age.compareTo(settings.idempotencyTtl()) < 0 ? settings.idempotencyTtl() : age;
   }
 
@@ -182,10 +182,10 @@ public final class HistoryRetention {
   /** The persistence IDs of removed objects, and the indexes of superseded updates by service. */
   private record Removable(Set<String> gone, Map<String, List<Long>> superseded) {}
 
-  private Removable findRemovable(long from, SwarmView pastView) {
+  private Removable findRemovable(long afterIndex, SwarmView pastView) {
     SupersededUpdates superseded = new SupersededUpdates(log);
     Set<String> gone = new LinkedHashSet<>();
-    long position = from;
+    long position = afterIndex;
     while (position < pastView.index()) {
       long startNanos = System.nanoTime();
       List<StoredEvent> page =

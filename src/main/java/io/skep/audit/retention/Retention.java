@@ -48,7 +48,7 @@ public final class Retention {
   private volatile boolean caughtUp;
 
   private volatile Optional<String> lastLoggedProblem = Optional.empty();
-  private volatile long nextListing = System.nanoTime();
+  private volatile long nextListingNanos = System.nanoTime();
 
   /**
    * Serves one term of leadership. Once {@code cancelled} is true, the work stops without awaiting
@@ -117,10 +117,12 @@ public final class Retention {
       return Optional.of(BLOCKED_PREFIX + Feature.ARCHIVE.unsupportedRejection().message());
     }
     while (archiver.archiveNextPiece(archive)) {
-      nextListing = System.nanoTime();
+      nextListingNanos = System.nanoTime();
       pause(System.nanoTime());
     }
-    return System.nanoTime() - nextListing < 0 ? Optional.empty() : findGap(archive.directory());
+    return System.nanoTime() - nextListingNanos < 0
+        ? Optional.empty()
+        : findGap(archive.directory());
   }
 
   /**
@@ -137,7 +139,7 @@ public final class Retention {
     }
     Optional<String> gap = archive.firstGap(view.current().horizon().archived());
     if (gap.isEmpty()) {
-      nextListing = System.nanoTime() + LISTING_INTERVAL.toNanos();
+      nextListingNanos = System.nanoTime() + LISTING_INTERVAL.toNanos();
     }
     return gap.map(
         events ->

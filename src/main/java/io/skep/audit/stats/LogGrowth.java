@@ -74,11 +74,11 @@ public record LogGrowth(
       }
     }
     double totalBytes = Math.max(1, bytes);
-    double events = count / (window.toMillis() / 1e3);
+    double eventsPerSecond = count / (window.toMillis() / 1e3);
     return new LogGrowth(
         window,
-        events,
-        events * bytes / samples,
+        eventsPerSecond,
+        eventsPerSecond * bytes / samples,
         byService.entrySet().stream()
             .max(Map.Entry.comparingByValue())
             .map(top -> new Writer(top.getKey(), top.getValue() / totalBytes)));
@@ -102,7 +102,8 @@ public record LogGrowth(
             first ->
                 switch (LoggedEvents.of(first).recorded().event()) {
                   // A one-off task (skep run) counts for the service it was started from.
-                  case TaskEvent.TaskCreated task -> OneOffNames.originName(task.serviceName());
+                  case TaskEvent.TaskCreated task ->
+                      OneOffNames.realServiceName(task.serviceName());
                   case ServiceEvent.ServiceCreated service -> service.spec().name();
                   default -> null;
                 });

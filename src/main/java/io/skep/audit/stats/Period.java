@@ -36,7 +36,7 @@ public record Period(Instant start, Instant end) {
   }
 
   /** Returns the part for which history retention has left all events; may be empty. */
-  public Period after(Horizon horizon) {
+  public Period completePart(Horizon horizon) {
     Instant completeFrom = horizon.time().isAfter(end) ? end : horizon.time();
     return completeFrom.isAfter(start) ? new Period(completeFrom, end) : this;
   }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * down, where it has a task that nobody stopped.
  */
 public final class ServiceStatistics {
-  private final WeeklyTallies weeks;
+  private final WeeklyTallies weeklySums;
   private final Optional<String> serviceFilter;
   private final Predicate<ServiceSpec> visible;
   private final Map<String, TrackedService> services = new HashMap<>();
@@ -59,7 +59,7 @@ public final class ServiceStatistics {
       Optional<String> service,
       Predicate<ServiceSpec> visible) {
     this.visible = visible;
-    this.weeks = new WeeklyTallies(period, gaps);
+    this.weeklySums = new WeeklyTallies(period, gaps);
     this.serviceFilter = service;
     before.nodes().forEach((id, node) -> nodes.put(id, toTrackedNode(node.value())));
     before.services().forEach((id, tracked) -> track(id, tracked.value()));
@@ -67,7 +67,7 @@ public final class ServiceStatistics {
         .sorted(Comparator.comparingLong(task -> task.getValue().createdIndex()))
         .forEach(task -> track(task.getKey(), task.getValue()));
     // Tasks that are already missing count as a failure from before the period.
-    services.values().forEach(tracked -> tracked.onCountsChanged(weeks.start() - 1, true));
+    services.values().forEach(tracked -> tracked.onCountsChanged(weeklySums.start() - 1, true));
   }
 
   private static TrackedNode toTrackedNode(Node node) {
@@ -76,8 +76,8 @@ public final class ServiceStatistics {
 
   private void track(ServiceId id, Service service) {
     if (isIncluded(id.value(), service.spec())) {
-      TrackedService tracked = new TrackedService(service.spec(), weeks, visible);
-      tracked.onUpdateStatus(service.updateStatus(), weeks.start() - 1);
+      TrackedService tracked = new TrackedService(service.spec(), weeklySums, visible);
+      tracked.onUpdateStatus(service.updateStatus(), weeklySums.start() - 1);
       services.put(id.value(), tracked);
     }
   }
@@ -134,7 +134,7 @@ public final class ServiceStatistics {
 
   public List<ServiceWeek> finish() {
     services.values().forEach(TrackedService::finish);
-    return weeks.results();
+    return weeklySums.results();
   }
 
   private void onNodeEvent(NodeId id, NodeEvent event, long time) {
@@ -178,7 +178,7 @@ public final class ServiceStatistics {
 
   private void onServiceEvent(String id, ServiceEvent event, long time) {
     if (event instanceof ServiceEvent.ServiceCreated created && isIncluded(id, created.spec())) {
-      services.put(id, new TrackedService(created.spec(), weeks, visible));
+      services.put(id, new TrackedService(created.spec(), weeklySums, visible));
     }
     TrackedService service = services.get(id);
     if (service == null) {
@@ -187,8 +187,8 @@ public final class ServiceStatistics {
     switch (event) {
       case ServiceEvent.ServiceCreated created -> {}
       // A NOTE changes no spec: it records credentials or the replicas that a user asked for.
-      case ServiceEvent.ServiceUpdated noted
-          when noted.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
+      case ServiceEvent.ServiceUpdated note
+          when note.minor() == ServiceEvent.ServiceUpdated.Minor.NOTE -> {}
       case ServiceEvent.ServiceUpdated updated -> {
         service.setSpec(updated.spec());
         service.onUpdateStatus(null, time);

@@ -20,7 +20,7 @@ final class TrackedService {
   private final Map<Slot, TrackedTask> newestBySlot = new HashMap<>();
   private ServiceSpec spec;
   private final Predicate<ServiceSpec> visibleToClient;
-  private boolean isHidden;
+  private boolean hiddenFromClient;
   private boolean removed;
   private boolean updating;
   private long running;
@@ -33,7 +33,7 @@ final class TrackedService {
 
   TrackedService(ServiceSpec spec, WeeklyTallies weeks, Predicate<ServiceSpec> visibleToClient) {
     this.visibleToClient = visibleToClient;
-    this.isHidden = !visibleToClient.test(spec);
+    this.hiddenFromClient = !visibleToClient.test(spec);
     this.name = String.valueOf(spec.name());
     this.spec = spec;
     this.weeks = weeks;
@@ -41,7 +41,7 @@ final class TrackedService {
 
   void setSpec(ServiceSpec spec) {
     this.spec = spec;
-    isHidden = !visibleToClient.test(spec);
+    hiddenFromClient = !visibleToClient.test(spec);
   }
 
   void markRemoved() {
@@ -78,7 +78,7 @@ final class TrackedService {
   }
 
   private long desiredTasks() {
-    if (removed || isHidden || spec.runsToCompletion() || StoppedLabel.isStopped(spec)) {
+    if (removed || hiddenFromClient || spec.runsToCompletion() || StoppedLabel.isStopped(spec)) {
       return 0;
     }
     if (spec.isGlobal()) {
@@ -122,14 +122,14 @@ final class TrackedService {
   }
 
   void countRestart(long time) {
-    weeks.tallyAt(name, time).restarts += toInt(!isHidden);
+    weeks.tallyAt(name, time).restarts += toInt(!hiddenFromClient);
   }
 
   /** Counts an update when it completes or fails; not if another update replaces it. */
   void onUpdateStatus(@Nullable UpdateStatus status, long time) {
     String state = status == null ? null : status.state();
     boolean failed = UpdateState.PAUSED.is(state) || UpdateState.ROLLBACK_STARTED.is(state);
-    if (updating && !isHidden && (failed || UpdateState.COMPLETED.is(state))) {
+    if (updating && !hiddenFromClient && (failed || UpdateState.COMPLETED.is(state))) {
       WeekTally tally = weeks.tallyAt(name, time);
       tally.updates++;
       tally.failedUpdates += toInt(failed);

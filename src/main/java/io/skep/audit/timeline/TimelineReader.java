@@ -30,7 +30,7 @@ public record TimelineReader(
     BiFunction<Long, SwarmView, SwarmView> views,
     EventVisibility visibility,
     long historyStart) {
-  private static final int HIGHLIGHT_SCAN_EVENTS = 5_000;
+  private static final int NON_ROUTINE_SCAN_EVENTS = 5_000;
   private static final int PAGE_SIZE = 500;
   private static final int ACTION_SCAN_EVENTS = 500_000;
   private static final int MAX_ACTIONS = 50;
@@ -61,23 +61,23 @@ public record TimelineReader(
 
   /** Returns the latest events up to an index; routine ones are listed or only counted. */
   public Page latest(long until, boolean withRoutine) {
-    long after = scanStart(until, withRoutine ? PAGE_SIZE : HIGHLIGHT_SCAN_EVENTS);
+    long after = scanStart(until, withRoutine ? PAGE_SIZE : NON_ROUTINE_SCAN_EVENTS);
     SwarmView view = views.apply(after, SwarmView.empty());
     List<Entry> entries = new ArrayList<>();
-    int routine = 0;
+    int skipped = 0;
     for (Iterator<LoggedEvent> events = between(after, until); events.hasNext(); ) {
       LoggedEvent event = events.next();
       if (visibility.canSee(event)) {
         if (withRoutine || EventRole.of(view, event) != EventRole.ROUTINE) {
-          entries.add(entry(view, event, routine));
-          routine = 0;
+          entries.add(entry(view, event, skipped));
+          skipped = 0;
         } else {
-          routine++;
+          skipped++;
         }
       }
       view = view.apply(event);
     }
-    return new Page(after, entries.reversed(), routine);
+    return new Page(after, entries.reversed(), skipped);
   }
 
   /** Returns the latest user actions. Can scan far back because it skips task events. */

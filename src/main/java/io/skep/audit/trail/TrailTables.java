@@ -48,13 +48,13 @@ final class TrailTables {
   private final CqlSession session;
   private final String progressTable;
   private final List<Insert> inserts;
-  private final PreparedStatement progress;
+  private final PreparedStatement insertProgress;
 
   private TrailTables(CqlSession session, String progressTable, Insert... inserts) {
     this.session = session;
     this.progressTable = progressTable;
     this.inserts = List.of(inserts);
-    this.progress =
+    this.insertProgress =
         session.prepare(
             "INSERT INTO %s (trail, log_index, written_at) VALUES (?, ?, ?)"
                 .formatted(progressTable));
@@ -73,7 +73,7 @@ final class TrailTables {
   }
 
   /** The tables with unbounded partitions: by object, by principal and month, and by day. */
-  static TrailTables wide(CqlSession session, String keyspace) {
+  static TrailTables unbounded(CqlSession session, String keyspace) {
     return new TrailTables(
         session,
         keyspace + ".audit_progress",
@@ -115,7 +115,8 @@ final class TrailTables {
   }
 
   CompletionStage<AsyncResultSet> storeProgress(Progress reached) {
-    return session.executeAsync(progress.bind(PROGRESS_KEY, reached.index(), reached.writtenAt()));
+    return session.executeAsync(
+        insertProgress.bind(PROGRESS_KEY, reached.index(), reached.writtenAt()));
   }
 
   /** Writes a row to all tables; idempotent. An empty TTL means the table's default. */

@@ -121,7 +121,7 @@ final class TrailWriter implements Runnable {
     if (!config.wideTables()) {
       return List.of(TrailTables.bounded(session, keyspace));
     }
-    TrailTables wide = TrailTables.wide(session, keyspace);
+    TrailTables wide = TrailTables.unbounded(session, keyspace);
     try {
       return List.of(wide, TrailTables.bounded(session, keyspace));
     } catch (QueryValidationException missing) {
@@ -165,7 +165,7 @@ final class TrailWriter implements Runnable {
       }
       long startNanos = System.nanoTime();
       List<LoggedEvent> page = history.eventsAfter(view.index(), PAGE_SIZE);
-      view = write(targets, requests, view, page);
+      view = writePage(targets, requests, view, page);
       onSuccess(view.index());
       SwarmView newest = live.current();
       if (newest.index() == view.index()) {
@@ -178,7 +178,7 @@ final class TrailWriter implements Runnable {
   }
 
   /** Writes a page of events and returns the view after the last one. */
-  private SwarmView write(
+  private SwarmView writePage(
       List<Target> targets, RequestFinder requests, SwarmView before, List<LoggedEvent> page)
       throws InterruptedException, ExecutionException {
     List<CompletableFuture<?>> written = new ArrayList<>();

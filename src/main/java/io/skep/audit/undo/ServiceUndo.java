@@ -34,7 +34,7 @@ public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
   }
 
   /** Whether only scaling or automation has changed the service since the earlier spec. */
-  public static boolean isUntouched(ServiceSpec current, ServiceSpec earlier) {
+  public static boolean hasNoUserChange(ServiceSpec current, ServiceSpec earlier) {
     return SpecLookup.same(
         current,
         new SpecChange(null, earlier.withMode(current.mode())).rebasedOnto(current).changed());

@@ -57,7 +57,7 @@ record SpecChange(@Nullable Record old, Record changed) {
 
   /** Returns the spec as the swarm would store it, with replicas within their bounds. */
   static Record normalized(Record spec) {
-    return spec instanceof ServiceSpec service ? AutomatedSpecs.clampReplicas(service) : spec;
+    return spec instanceof ServiceSpec service ? AutomatedSpecs.clampToAutoscaling(service) : spec;
   }
 
   /**

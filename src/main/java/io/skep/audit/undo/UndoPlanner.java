@@ -48,28 +48,28 @@ final class UndoPlanner {
     this.masking = masking;
   }
 
-  void revert(LoggedEvent event, SpecLookup earlier, SpecLookup later) {
+  void revert(LoggedEvent event, SpecLookup specsBefore, SpecLookup specsAfter) {
     EntityKind kind = event.kind();
     String id = event.id();
-    Record old = earlier.spec(kind, id);
-    Record changed = later.spec(kind, id);
-    if (SpecLookup.same(old, changed)) {
+    Record before = specsBefore.spec(kind, id);
+    Record after = specsAfter.spec(kind, id);
+    if (SpecLookup.same(before, after)) {
       return;
     }
     Target planned = targets.get(event.persistenceId());
-    String name = SpecLookup.name(changed == null ? old : changed).orElse(id);
+    String name = SpecLookup.name(after == null ? before : after).orElse(id);
     if (current.find(kind, id).isPresent() && readableByClient.find(kind, id).isEmpty()) {
       conflicts.add(kind + " " + name + " was changed since, and you may not read it");
       return;
     }
-    if (old instanceof ServiceSpec service) {
-      references.remember(service, earlier);
+    if (before instanceof ServiceSpec service) {
+      references.remember(service, specsBefore);
     }
     Target target =
         new Target(kind, id, name, planned == null ? current.spec(kind, id) : planned.spec());
-    (changed == null
-            ? revertRemoval(target, old)
-            : revertChange(new SpecChange(old, changed), target))
+    (after == null
+            ? revertRemoval(target, before)
+            : revertChange(new SpecChange(before, after), target))
         .ifPresent(
             reverted -> {
               targets.remove(
@@ -79,22 +79,22 @@ final class UndoPlanner {
             });
   }
 
-  private Optional<Target> revertRemoval(Target object, @Nullable Record old) {
+  private Optional<Target> revertRemoval(Target object, @Nullable Record before) {
     if (object.kind() == EntityKind.NODE) {
       return conflict(object + " was removed; only the node itself can join again");
     }
-    return Optional.of(object.with(old));
+    return Optional.of(object.with(before));
   }
 
-  private Optional<Target> revertChange(SpecChange original, Target object) {
+  private Optional<Target> revertChange(SpecChange logged, Target object) {
     Record currentSpec = object.spec();
     if (currentSpec == null) {
-      return original.old() == null ? Optional.empty() : conflict(object + " was removed since");
+      return logged.old() == null ? Optional.empty() : conflict(object + " was removed since");
     }
     // so that autoscaling and the like cause no conflict
-    SpecChange change = original.rebasedOnto(currentSpec);
-    Record old = change.old(); // changed() is the spec after the event
-    if (old == null) {
+    SpecChange change = logged.rebasedOnto(currentSpec);
+    Record before = change.old(); // changed() is the spec after the event
+    if (before == null) {
       return SpecLookup.same(currentSpec, change.changed())
           ? Optional.of(object.with(null))
           : conflict(
@@ -103,7 +103,7 @@ final class UndoPlanner {
                   + Difference.summary(differences(change.changed(), currentSpec)));
     }
     SpecMerge merge = new SpecMerge();
-    Record merged = merge.revert(currentSpec, old, change.changed());
+    Record merged = merge.revert(currentSpec, before, change.changed());
     merge.conflicts().forEach(path -> conflicts.add(object + " has another " + path + " since"));
     return Optional.of(object.with(merged));
   }

@@ -40,11 +40,11 @@ final class VolumeUndo {
   }
 
   /** Adds an event of a volume; must be called with the newest event first. */
-  void revert(LoggedEvent event, SwarmView earlier, SwarmView later) {
+  void revert(LoggedEvent event, SwarmView viewBefore, SwarmView viewAfter) {
     VolumeId id = new VolumeId(event.id());
     changes.merge(
         id,
-        new BeforeAfter(existingVolume(earlier, id), existingVolume(later, id)),
+        new BeforeAfter(existingVolume(viewBefore, id), existingVolume(viewAfter, id)),
         (newer, older) -> new BeforeAfter(older.before(), newer.after()));
   }
 
@@ -61,7 +61,7 @@ final class VolumeUndo {
     conflicts.addAll(others.conflicts());
     notes.addAll(others.notes());
     changes.forEach(this::plan);
-    others.steps().forEach(this::requireVolumes);
+    others.steps().forEach(this::checkMountedVolumes);
     steps.addAll(others.steps());
     return new UndoPlan(steps, conflicts, notes);
   }
@@ -129,7 +129,7 @@ final class VolumeUndo {
   }
 
   /** Adds a conflict if a step restores a mount of a missing volume, which blocks tasks. */
-  private void requireVolumes(UndoPlan.Step step) {
+  private void checkMountedVolumes(UndoPlan.Step step) {
     if (step.spec() instanceof ServiceSpec spec) {
       List<ClusterMount> currentMounts =
           view.service(new ServiceId(step.id()))

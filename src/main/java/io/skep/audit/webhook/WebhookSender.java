@@ -55,7 +55,7 @@ final class WebhookSender implements Runnable {
   private final Consumer<Throwable> onFailure;
 
   /** Has a permit when the subscription has changed. */
-  private final Semaphore changed = new Semaphore(0);
+  private final Semaphore changeSignal = new Semaphore(0);
 
   private final Thread thread;
 
@@ -76,8 +76,8 @@ final class WebhookSender implements Runnable {
   }
 
   void notifyChanged() {
-    if (changed.availablePermits() == 0) {
-      changed.release();
+    if (changeSignal.availablePermits() == 0) {
+      changeSignal.release();
     }
   }
 
@@ -101,7 +101,7 @@ final class WebhookSender implements Runnable {
     try {
       Optional<Target> target = subscription().flatMap(this::target);
       while (target.isPresent()) {
-        changed.drainPermits();
+        changeSignal.drainPermits();
         Optional<Subscription> current = subscription();
         if (current.isEmpty()) {
           break;
@@ -149,7 +149,7 @@ final class WebhookSender implements Runnable {
     acknowledged = Math.max(acknowledged, progress.cursor());
     try {
       if (progress.stopped() != null) {
-        changed.acquire(); // delivery is stopped; wait until the subscription changes
+        changeSignal.acquire(); // delivery is stopped; wait until the subscription changes
       } else if (progress.redelivering()) {
         redeliver(target.endpoint(), progress.undelivered());
       } else {
@@ -195,7 +195,7 @@ final class WebhookSender implements Runnable {
       }
       Duration pause = attempt.retryDelay(failures, left, ThreadLocalRandom.current().nextDouble());
       LOG.debug("event {} for {}: {}, again in {}", event.index(), id, attempt.reason(), pause);
-      if (changed.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (changeSignal.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
         return false;
       }
     }

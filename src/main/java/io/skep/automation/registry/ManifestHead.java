@@ -58,10 +58,11 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin)
     return HttpRequest.newBuilder(manifest).HEAD().header("Accept", ACCEPT);
   }
 
-  private DigestResponse retryWithAuth(HttpResponse<byte[]> refusal)
+  private DigestResponse retryWithAuth(HttpResponse<byte[]> unauthorized)
       throws IOException, InterruptedException {
-    Login login = isAtRegistry(refusal) ? storedLogin : Login.NONE; // never sent to another host
-    List<Challenge> challenges = Challenge.of(refusal.headers().allValues("WWW-Authenticate"));
+    Login login =
+        isAtRegistry(unauthorized) ? storedLogin : Login.NONE; // never sent to another host
+    List<Challenge> challenges = Challenge.of(unauthorized.headers().allValues("WWW-Authenticate"));
     Optional<Challenge> bearer = findChallenge(challenges, "bearer");
     Optional<String> authorization;
     if (!login.registryToken().isEmpty()) {
@@ -72,7 +73,7 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin)
         // OAuth refuses an identity token with 400.
         int status = tokenResponse.statusCode();
         return status == 400 || status == 401 || status == 403
-            ? denied(refusal)
+            ? denied(unauthorized)
             : failure(tokenResponse, "its token service");
       }
       authorization = Optional.of("Bearer " + token(tokenResponse));
@@ -82,8 +83,9 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin)
       throw new IOException("it offers neither token nor basic authentication");
     }
     return authorization.isEmpty()
-        ? denied(refusal)
-        : interpret(http.send(head(refusal.uri()).header("Authorization", authorization.get())));
+        ? denied(unauthorized)
+        : interpret(
+            http.send(head(unauthorized.uri()).header("Authorization", authorization.get())));
   }
 
   private static Optional<Challenge> findChallenge(List<Challenge> challenges, String scheme) {
@@ -155,9 +157,10 @@ record ManifestHead(Redirects http, URI base, ImageTag image, Login storedLogin)
     return Redirects.isSameOrigin(base, response.uri());
   }
 
-  private DigestResponse denied(HttpResponse<?> refusal) throws IOException {
-    if (!isAtRegistry(refusal)) {
-      throw new IOException("it redirects to " + refusal.uri().getHost() + ", which refuses it");
+  private DigestResponse denied(HttpResponse<?> unauthorized) throws IOException {
+    if (!isAtRegistry(unauthorized)) {
+      throw new IOException(
+          "it redirects to " + unauthorized.uri().getHost() + ", which refuses it");
     }
     return new DigestResponse.Refused(
         (storedLogin.isEmpty()

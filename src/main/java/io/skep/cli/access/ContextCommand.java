@@ -40,7 +40,7 @@ public final class ContextCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    URI host = options.onThisHost().uri();
+    URI host = options.localEndpoint().uri();
     if (!"unix".equals(host.getScheme())) {
       throw new CommandFailed(
           "host: " + host + " (expected: unix:///PATH; for others, see 'docker context create')");

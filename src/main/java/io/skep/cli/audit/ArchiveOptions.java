@@ -62,7 +62,7 @@ final class ArchiveOptions {
   }
 
   /** Returns the pieces in order, and warns of overlapping ones. Throws if there are none. */
-  static List<Piece> orderedPieces(Archive archive, PrintWriter err) {
+  static List<Piece> requirePieces(Archive archive, PrintWriter err) {
     List<Piece> pieces = archive.chain();
     if (pieces.isEmpty()) {
       throw new CommandFailed(
@@ -70,7 +70,7 @@ final class ArchiveOptions {
               + archive
               + " has no pieces (expected: files that a swarm has archived there; see 'skep retention')");
     }
-    List<Piece> skipped = archive.overlappingPieces();
+    List<Piece> skipped = archive.piecesOutsideChain();
     if (!skipped.isEmpty()) {
       err.printf(
           "The archive has pieces that overlap, as after a restore or a failover. The branch with the newest event is read,"

@@ -67,7 +67,7 @@ public final class AtCommand implements Callable<Integer> {
 
   /** Returns the piece (one file of the archive) that covers the given event index or time. */
   private Piece pieceContaining(Archive archive, String moment) {
-    List<Piece> pieces = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
+    List<Piece> pieces = ArchiveOptions.requirePieces(archive, spec.commandLine().getErr());
     Piece piece =
         pieces.stream()
             .filter(each -> !ArchiveOptions.endsBefore(each, moment))

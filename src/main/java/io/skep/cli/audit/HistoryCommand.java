@@ -45,7 +45,7 @@ public final class HistoryCommand implements Callable<Integer> {
         apiClient.forEach(reveal.applyTo(path), event -> out.println(EventLine.of(event)));
       }
       out.flush();
-      apiClient.printSameNameHint(name, spec.commandLine().getErr());
+      apiClient.printReusedNameHint(name, spec.commandLine().getErr());
       return 0;
     }
   }

@@ -158,7 +158,7 @@ public final class LogCommand implements Callable<Integer> {
         Optional.ofNullable(since).map(text -> PastMoment.since(text, startClock));
     Optional<String> untilMoment =
         Optional.ofNullable(until).map(text -> PastMoment.until(text, startClock));
-    List<Piece> pieces = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
+    List<Piece> pieces = ArchiveOptions.requirePieces(archive, spec.commandLine().getErr());
     if (sinceMoment
         .filter(moment -> ArchiveOptions.endsBefore(pieces.getLast(), moment))
         .isPresent()) {
@@ -171,7 +171,7 @@ public final class LogCommand implements Callable<Integer> {
       for (Piece piece : pieces) {
         if (piece.lastIndex() > afterIndex
             && sinceMoment.filter(moment -> ArchiveOptions.endsBefore(piece, moment)).isEmpty()) {
-          boolean wantsEarlier =
+          boolean needsEventsBeforePiece =
               afterIndex + 1 < piece.firstIndex()
                   && sinceMoment
                       .flatMap(ArchiveOptions::eventIndex)
@@ -179,7 +179,8 @@ public final class LogCommand implements Callable<Integer> {
                       .isEmpty();
           isComplete &=
               checkNoProblem(
-                  ArchiveOptions.describeGap(previousIndex, piece).filter(_ -> wantsEarlier));
+                  ArchiveOptions.describeGap(previousIndex, piece)
+                      .filter(_ -> needsEventsBeforePiece));
           isComplete &= checkNoProblem(readPiece(server, archive, piece));
         }
         if (untilMoment.filter(moment -> !ArchiveOptions.endsBefore(piece, moment)).isPresent()) {

@@ -10,7 +10,7 @@ import io.skep.cli.client.ArchiveEnd;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServerSentEvents;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.deploy.RollbackOption;
 import io.skep.cli.deploy.RolloutOptions;
 import io.skep.cli.output.RevealOption;
@@ -89,7 +89,7 @@ public final class UndoCommand implements Callable<Integer> {
             + (after == 0 ? "" : "&after=" + after);
     UndoList list =
         new UndoList(
-            expandStacks ? MissingNode.getInstance() : stackCommands(apiClient, since),
+            expandStacks ? MissingNode.getInstance() : stackOperations(apiClient, since),
             UndoList.deployments(apiClient));
     try (Response response = apiClient.open(reveal.applyTo(path))) {
       ServerSentEvents.read(
@@ -102,7 +102,7 @@ public final class UndoCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static JsonNode stackCommands(ApiClient apiClient, String since) {
+  private static JsonNode stackOperations(ApiClient apiClient, String since) {
     try {
       return apiClient.get("/skep/v1/undo?since=" + since).path("stacks");
     } catch (CommandFailed e) {
@@ -155,7 +155,7 @@ public final class UndoCommand implements Callable<Integer> {
       out.println(
           "nothing to do: it has been undone already, or it was a run, a scaling or a rebalance,"
               + " which cannot be undone");
-    } else if (consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)) { // scripts need --yes
+    } else if (consent.isConfirmed("Undo?", WhenScripted.PREVIEWS)) { // scripts need --yes
       runSteps(apiClient, plan.path("steps"));
       out.println("done");
     }

@@ -113,18 +113,18 @@ public final class VerifyCommand implements Callable<Integer> {
     Path file = export;
     try (InputStream in = file == null ? InputStream.nullInputStream() : open(file);
         ProgressLine line = new ProgressLine(spec.commandLine().getErr())) {
-      KnownCheckpoint earlier =
+      KnownCheckpoint againstCheckpoint =
           againstFile == null ? null : readEarlierCheckpoint(againstFile, trusted);
       ExportVerifier.Progress progress = (events, all) -> line.showEvents("verified", events, all);
       if (archive == null) {
         return new ArchiveVerifier.Result(
-            verifyWithoutArchive(in, trusted, earlier, progress), 0, List.of());
+            verifyWithoutArchive(in, trusted, againstCheckpoint, progress), 0, List.of());
       }
-      ArchiveVerifier verifier = new ArchiveVerifier(archive, earlier, progress);
+      ArchiveVerifier verifier = new ArchiveVerifier(archive, againstCheckpoint, progress);
       if (file != null) {
         return verifier.verify(in, trusted);
       }
-      var _ = ArchiveOptions.orderedPieces(archive, spec.commandLine().getErr());
+      var _ = ArchiveOptions.requirePieces(archive, spec.commandLine().getErr());
       return verifier.verify(trusted);
     } catch (VerificationException e) {
       throw new CommandFailed(
@@ -226,7 +226,8 @@ public final class VerifyCommand implements Callable<Integer> {
 
   static void print(CommandSpec spec, boolean json, Verified verified, int pieces) {
     PrintWriter out = spec.commandLine().getOut();
-    String last = verified.lastEventTime() == null ? "" : verified.lastEventTime().toString();
+    String lastEventTime =
+        verified.lastEventTime() == null ? "" : verified.lastEventTime().toString();
     Checkpoint checkpoint = verified.checkpoint();
     if (json) {
       ObjectNode result = PlainJson.MAPPER.createObjectNode();
@@ -236,12 +237,13 @@ public final class VerifyCommand implements Callable<Integer> {
           .put("unproven", verified.unsignedGaps().refusedCommands())
           .put("archived", verified.start().archivedIndex())
           .put("pieces", pieces)
-          .put("last", last)
+          .put("last", lastEventTime)
           .put("root", checkpoint.root().toString());
       verified.signers().forEach(key -> result.withArray("keys").add(key.toString()));
       out.println(result.toPrettyString());
     } else {
-      out.printf("%d events, the last of %s%n", checkpoint.size(), TimeText.dateTime(last));
+      out.printf(
+          "%d events, the last of %s%n", checkpoint.size(), TimeText.dateTime(lastEventTime));
       if (verified.start().archivedIndex() > 0) {
         out.printf(
             "%d of them are in the archive, which 'skep verify --archive' checks%n",

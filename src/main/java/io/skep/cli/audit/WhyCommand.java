@@ -69,7 +69,7 @@ public final class WhyCommand implements Callable<Integer> {
         explanation.path("next").forEach(command -> out.println("  Next: " + command.asText()));
       }
       out.flush();
-      apiClient.printSameNameHint(id, spec.commandLine().getErr());
+      apiClient.printReusedNameHint(id, spec.commandLine().getErr());
       return 0;
     }
   }

@@ -165,19 +165,19 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   /** Prints warnings to standard error, because standard output may be redirected to a key file. */
-  private void warn(boolean stale, @Nullable Path earlier) {
+  private void warn(boolean stale, @Nullable Path earlierBackup) {
     PrintWriter err = spec.commandLine().getErr();
     if (stale) {
       err.println(
           "skep: warning: this manager reaches no leader, so the backup may lack acknowledged"
               + " changes; no earlier backup was deleted");
     }
-    if (earlier != null
+    if (earlierBackup != null
         && keep == null
-        && !earlier.toString().endsWith(BackupDestination.PREVIOUS_SUFFIX)) {
+        && !earlierBackup.toString().endsWith(BackupDestination.PREVIOUS_SUFFIX)) {
       err.println(
           "skep: the earlier file is kept as "
-              + earlier
+              + earlierBackup
               + " (--keep N limits the earlier backups)");
     }
     err.flush();

@@ -41,7 +41,8 @@ record BaseImages(Map<String, String> tags) {
         .path("args")
         .forEachEntry(
             (name, value) ->
-                arguments.put(name, value.isNull() ? variables.apply(name) : unescape(value)));
+                arguments.put(
+                    name, value.isNull() ? variables.apply(name) : unescapeDollars(value)));
     if (build.get("additional_contexts") instanceof ObjectNode contexts) {
       for (Map.Entry<String, JsonNode> each : List.copyOf(contexts.properties())) {
         String image = each.getValue().asText().replaceFirst("^docker-image://", "");
@@ -52,17 +53,18 @@ record BaseImages(Map<String, String> tags) {
         }
       }
     }
-    String context = unescape(build.path("context"));
+    String context = unescapeDollars(build.path("context"));
     if (build.hasNonNull("dockerfile_inline")) {
       build.put(
           "dockerfile_inline",
-          withBuildTags(unescape(build.path("dockerfile_inline")), arguments).replace("$", "$$"));
+          withBuildTags(unescapeDollars(build.path("dockerfile_inline")), arguments)
+              .replace("$", "$$"));
     } else if (!Builds.isRemote(context)) {
       Path file =
           Path.of(context)
               .resolve(
                   build.hasNonNull("dockerfile")
-                      ? unescape(build.path("dockerfile"))
+                      ? unescapeDollars(build.path("dockerfile"))
                       : "Dockerfile");
       // Latin-1 preserves every byte. A missing file is left for the builder to report.
       String text =
@@ -79,7 +81,7 @@ record BaseImages(Map<String, String> tags) {
     }
   }
 
-  private static String unescape(JsonNode value) {
+  private static String unescapeDollars(JsonNode value) {
     return value.asText().replace("$$", "$");
   }
 

@@ -40,7 +40,7 @@ public final class Builds {
             copy.set("build", withAbsoluteContext(service.path("build"), directory)));
       }
     }
-    moveSecrets(model);
+    extractBuildSecrets(model);
   }
 
   private ObjectNode withAbsoluteContext(JsonNode section, Path directory) {
@@ -60,7 +60,7 @@ public final class Builds {
     return context.matches("(\\w[\\w+.-]*://|git@|github\\.com/).*");
   }
 
-  private void moveSecrets(ObjectNode model) {
+  private void extractBuildSecrets(ObjectNode model) {
     Set<String> usedInSwarm = new HashSet<>(model.path("volumes").findValuesAsText("secret"));
     model
         .path("services")

@@ -98,16 +98,16 @@ public final class ImageBuilder {
   private ObjectNode withBuildTags(String buildId, Path directory, Consumer<String> warn)
       throws IOException {
     ObjectNode model = builds.ordered(); // one service per image, in dependency order
-    Map<String, String> earlierTags = new HashMap<>();
+    Map<String, String> builtImageTags = new HashMap<>();
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
       ObjectNode build = service.withObjectProperty("build");
       String image = service.path("image").asText();
-      if (!earlierTags.isEmpty()) {
-        new BaseImages(earlierTags)
+      if (!builtImageTags.isEmpty()) {
+        new BaseImages(builtImageTags)
             .applyTo(
                 build,
-                directory.resolve("Dockerfile." + earlierTags.size()),
+                directory.resolve("Dockerfile." + builtImageTags.size()),
                 name -> envFileVariables.getOrDefault(name, shell.variable(name)));
         if (Builds.isRemote(build.path("context").asText())
             && builds.dependsOnBuild(entry.getKey())) {
@@ -119,7 +119,8 @@ public final class ImageBuilder {
       build.remove("tags");
       service.put("image", BuildTag.of(image, buildId));
       Stream.concat(Stream.of(image), extraTags(image).stream())
-          .forEach(name -> earlierTags.put(ImageName.familiar(name), BuildTag.of(image, buildId)));
+          .forEach(
+              name -> builtImageTags.put(ImageName.familiar(name), BuildTag.of(image, buildId)));
     }
     return model;
   }

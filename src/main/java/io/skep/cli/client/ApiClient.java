@@ -44,45 +44,46 @@ public final class ApiClient implements AutoCloseable {
   /** Stays below an SSH server's default limit of ten sessions per connection. */
   private static final int MAX_SSH_SESSIONS = 6;
 
-  private final Endpoint host;
+  private final Endpoint endpoint;
   private final DockerHttpClient client;
   private boolean isEngine;
   private @Nullable Consumer<String> onStale;
   private volatile String sameNameIds = "";
 
-  private ApiClient(Endpoint host, Duration readTimeout) {
-    this.host = host;
+  private ApiClient(Endpoint endpoint, Duration readTimeout) {
+    this.endpoint = endpoint;
     this.client =
-        host.socket()
-            .filter(_ -> host.tunnel().isEmpty())
+        endpoint
+            .socket()
+            .filter(_ -> endpoint.tunnel().isEmpty())
             .<DockerHttpClient>map(socket -> new UnixSocketClient(socket.toString()))
-            .orElseGet(() -> pooledClient(host, readTimeout));
+            .orElseGet(() -> pooledClient(endpoint, readTimeout));
   }
 
-  private static DockerHttpClient pooledClient(Endpoint host, Duration readTimeout) {
-    SSLContext tls = host.sslContext();
+  private static DockerHttpClient pooledClient(Endpoint endpoint, Duration readTimeout) {
+    SSLContext tls = endpoint.sslContext();
     return new ApacheDockerHttpClient.Builder()
-        .dockerHost(host.uri())
+        .dockerHost(endpoint.uri())
         .sslConfig(tls == null ? null : () -> tls)
-        .maxConnections(host.tunnel().isPresent() ? MAX_SSH_SESSIONS : Integer.MAX_VALUE)
+        .maxConnections(endpoint.tunnel().isPresent() ? MAX_SSH_SESSIONS : Integer.MAX_VALUE)
         .connectionTimeout(CONNECT_TIMEOUT)
         .responseTimeout(readTimeout)
         .build();
   }
 
   /** Creates a client with a read timeout, for responses that are not streamed. */
-  public static ApiClient at(Endpoint host) {
-    return new ApiClient(host, RESPONSE_TIMEOUT);
+  public static ApiClient at(Endpoint endpoint) {
+    return new ApiClient(endpoint, RESPONSE_TIMEOUT);
   }
 
   /** Creates a client with the certificates and token that the environment names. */
-  public static ApiClient at(URI host, Map<String, String> environment) {
-    return at(Endpoint.at(host.toString(), environment));
+  public static ApiClient at(URI endpoint, Map<String, String> environment) {
+    return at(Endpoint.at(endpoint.toString(), environment));
   }
 
   /** Creates a client for streaming responses, without a timeout on reads. */
-  public static ApiClient streaming(Endpoint host) {
-    return new ApiClient(host, Duration.ZERO);
+  public static ApiClient streaming(Endpoint endpoint) {
+    return new ApiClient(endpoint, Duration.ZERO);
   }
 
   /** Makes error messages name the Docker Engine instead of the Skep daemon. */
@@ -97,7 +98,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Prints a note if a response reported that earlier objects had the same name. */
-  public void printSameNameHint(String name, PrintWriter err) {
+  public void printReusedNameHint(String name, PrintWriter err) {
     if (!sameNameIds.isEmpty()) {
       err.println(
           "Note: to ask about an earlier object called %s, give its ID: %s"
@@ -153,7 +154,8 @@ public final class ApiClient implements AutoCloseable {
     try (Response response = open(path)) {
       return reader.read(response.getBody());
     } catch (JsonProcessingException e) {
-      throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
+      throw new CommandFailed(
+          endpoint + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       throw connectionError(e);
     }
@@ -170,7 +172,8 @@ public final class ApiClient implements AutoCloseable {
       throw new CommandFailed(
           errorMessage(response.getStatusCode(), body), response.getStatusCode());
     } catch (JsonProcessingException e) {
-      throw new CommandFailed(host + path + " did not answer with JSON: " + e.getOriginalMessage());
+      throw new CommandFailed(
+          endpoint + path + " did not answer with JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       throw connectionError(e);
     }
@@ -180,10 +183,10 @@ public final class ApiClient implements AutoCloseable {
    * Whether the swarm uses the new behavior of a default that a release has changed. A Skep daemon
    * before 0.5.0 does not send the header, and has the defaults of its own release.
    */
-  public boolean hasDefault(Default changed) {
+  public boolean hasAdoptedDefault(Default changed) {
     try (Response response = open("/_ping")) {
       String header = String.valueOf(response.getHeader(Default.HEADER));
-      return changed.isIn(
+      return changed.isNewIn(
           header.matches("\\d{1,4}") ? Integer.parseInt(header) : releaseFormat(response));
     }
   }
@@ -259,9 +262,9 @@ public final class ApiClient implements AutoCloseable {
   }
 
   private Response execute(Request.Builder request) {
-    host.openTunnel();
-    host.authorization().ifPresent(value -> request.putHeader("Authorization", value));
-    String asOf = host.variable(PastMoment.AS_OF_ENV); // asks for the state at a past time
+    endpoint.openTunnel();
+    endpoint.authorization().ifPresent(value -> request.putHeader("Authorization", value));
+    String asOf = endpoint.envVariable(PastMoment.AS_OF_ENV); // asks for the state at a past time
     if (!asOf.isEmpty()) {
       request.putHeader(PastMoment.HEADER, asOf);
     }
@@ -284,7 +287,8 @@ public final class ApiClient implements AutoCloseable {
     } catch (NoClassDefFoundError e) {
       // When Java cannot connect to a unix socket, the transport falls back to JNA, which the
       // client-only package does not include. Connect again to get the real error.
-      try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(host.uri().getPath()))) {
+      try (SocketChannel _ =
+          SocketChannel.open(UnixDomainSocketAddress.of(endpoint.uri().getPath()))) {
         throw connectionError(new IOException("the connection has failed", e));
       } catch (IOException cause) {
         throw connectionError(cause);
@@ -294,20 +298,21 @@ public final class ApiClient implements AutoCloseable {
 
   private CommandFailed connectionError(IOException cause) {
     if (isEngine) {
-      return new CommandFailed("the Docker Engine at " + host + " does not answer. Is it running?");
+      return new CommandFailed(
+          "the Docker Engine at " + endpoint + " does not answer. Is it running?");
     }
     return new CommandFailed(
         "cannot connect to the Skep daemon at "
-            + host
+            + endpoint
             + ": "
-            + host.tunnel().flatMap(SshTunnel::exitMessage).orElse(cause.getMessage())
+            + endpoint.tunnel().flatMap(SshTunnel::exitMessage).orElse(cause.getMessage())
             + ". "
             + connectionAdvice());
   }
 
   private String connectionAdvice() {
     try {
-      Path socket = host.socket().orElse(null);
+      Path socket = endpoint.socket().orElse(null);
       if (socket != null && !Files.isWritable(socket)) {
         return "It is open to the group %s; root can add you by: skep context --user %s"
             .formatted(Files.getAttribute(socket, "posix:group"), System.getProperty("user.name"));

@@ -45,7 +45,7 @@ public final class ApiClientOptions {
   private final Map<EndpointChoice, Endpoint> endpoints = new ConcurrentHashMap<>();
 
   /** The Docker context that the command's Compose files name; null if it reads no such files. */
-  private @Nullable String filesContext;
+  private @Nullable String composeContext;
 
   private boolean allowFailover = true;
 
@@ -55,13 +55,13 @@ public final class ApiClientOptions {
   }
 
   /** Selects this host's daemon, for a command that also uses this host's files or engine. */
-  public Endpoint onThisHost() {
+  public Endpoint localEndpoint() {
     endpoints.put(choice(), choice().resolveLocal());
     return endpoint();
   }
 
   /** Disables failover among the hosts that a context lists, for a command about one node. */
-  public ApiClientOptions onlyFirstHost() {
+  public ApiClientOptions withoutFailover() {
     allowFailover = false;
     return this;
   }
@@ -69,7 +69,7 @@ public final class ApiClientOptions {
   /** Uses the context that the Compose files name ("" for none); fails if another is selected. */
   public void useContextOfFiles(String name) {
     Optional<String> directoryContext = contextName();
-    filesContext = name;
+    composeContext = name;
     if (!name.isEmpty()) {
       choice().requireProjectContext();
     } else if (!contextName().equals(directoryContext)) {
@@ -97,8 +97,8 @@ public final class ApiClientOptions {
   private EndpointChoice choice() {
     Map<String, String> environment = System.getenv();
     String projectContext =
-        filesContext != null
-            ? filesContext
+        composeContext != null
+            ? composeContext
             : ProjectContext.in(Path.of("").toAbsolutePath())
                 .filter(DockerConfig.of(environment)::hasContext)
                 .orElse("");

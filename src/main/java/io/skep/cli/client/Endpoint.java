@@ -88,10 +88,10 @@ public final class Endpoint {
     if (environment.getOrDefault("DOCKER_TLS_VERIFY", "").isEmpty()) {
       return null;
     }
-    Path settings = DockerConfig.of(environment).directory();
+    Path configDirectory = DockerConfig.of(environment).directory();
     String defaultDirectory =
-        Files.exists(settings.resolve("ca.pem"))
-            ? settings.toString()
+        Files.exists(configDirectory.resolve("ca.pem"))
+            ? configDirectory.toString()
             : System.getProperty("user.home") + "/.docker";
     return new Tls(Path.of(environment.getOrDefault("DOCKER_CERT_PATH", defaultDirectory)), false);
   }
@@ -196,13 +196,13 @@ public final class Endpoint {
     return Files.exists(file) ? TextFile.readAscii(file) : "";
   }
 
-  String variable(String name) {
+  String envVariable(String name) {
     return environment.getOrDefault(name, "");
   }
 
   /** Returns the Authorization header for SKEP_TOKEN; empty if no token is set. */
   Optional<String> authorization() {
-    String token = TextFile.trimmed(variable("SKEP_TOKEN"));
+    String token = TextFile.trimmed(envVariable("SKEP_TOKEN"));
     return token.isEmpty() ? Optional.empty() : Optional.of("Bearer " + token);
   }
 

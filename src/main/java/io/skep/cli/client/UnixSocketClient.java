@@ -102,7 +102,7 @@ final class UnixSocketClient implements DockerHttpClient {
         }
       } catch (IOException | HttpException e) {
         close();
-        throw e instanceof IOException same ? same : new IOException(e.getMessage(), e);
+        throw e instanceof IOException io ? io : new IOException(e.getMessage(), e);
       }
     }
 

@@ -61,7 +61,7 @@ public final class ComposeOptions {
   private Consumer<String> onContext = _ -> {};
 
   /** Sets a listener for the files' Docker context (or ""); it runs before any API request. */
-  public ComposeOptions onContext(Consumer<String> listener) {
+  public ComposeOptions onDockerContext(Consumer<String> listener) {
     onContext = listener;
     return this;
   }
@@ -98,7 +98,7 @@ public final class ComposeOptions {
         onContext.accept(context);
         ComposeFiles read =
             new ComposeReader(process, sources, warnings::add)
-                .read(stack, profiles, () -> fixedFormat(sources.scan(), formatInSwarm));
+                .read(stack, profiles, () -> explicitFormat(sources.scan(), formatInSwarm));
         ObjectNode body = read.body();
         if (!readAs.isEmpty()) {
           body.put("readAs", readAs);
@@ -121,7 +121,7 @@ public final class ComposeOptions {
   }
 
   /** The format, if set by option, in the files or by the deployed stack. It selects the parser. */
-  private Optional<FileFormat> fixedFormat(
+  private Optional<FileFormat> explicitFormat(
       ComposeScan scan, Supplier<Optional<FileFormat>> formatInSwarm) {
     return FileFormat.named(readAs)
         .or(() -> FileFormat.named(scan.declaredFormat()))

@@ -51,12 +51,13 @@ final class ComposeReader {
       String stack, List<String> requestedProfiles, Supplier<Optional<FileFormat>> fixedFormat)
       throws IOException {
     Map<String, String> variables =
-        compose.isPresent() ? compose.get().variables(stack, sources.envFiles()) : plainVariables();
+        compose.isPresent() ? compose.get().variables(stack, sources.envFiles()) : parseEnvFiles();
     variables.keySet().removeAll(shell.variables().keySet());
-    String listed = variables.getOrDefault("COMPOSE_PROFILES", shell.variable("COMPOSE_PROFILES"));
+    String profilesVariable =
+        variables.getOrDefault("COMPOSE_PROFILES", shell.variable("COMPOSE_PROFILES"));
     List<String> profiles =
         requestedProfiles.isEmpty()
-            ? Stream.of(listed.split(","))
+            ? Stream.of(profilesVariable.split(","))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList()
@@ -90,10 +91,10 @@ final class ComposeReader {
             compose.filter(tool -> !tool.isVersion1()).map(ComposeTool::program).orElse(List.of()),
             variables);
     ObjectNode body = model.objectNode().set("compose", model);
-    PayloadReader contents =
+    PayloadReader payloads =
         new PayloadReader(shell, variables, secretsFromIncludes(stack, model), warn);
-    body.set("secrets", contents.readSection(model, "secrets"));
-    body.set("configs", contents.readSection(model, "configs"));
+    body.set("secrets", payloads.readSection(model, "secrets"));
+    body.set("configs", payloads.readSection(model, "configs"));
     return new ComposeFiles(body, builder);
   }
 
@@ -132,7 +133,7 @@ final class ComposeReader {
       cliVariables.remove(name);
       Pattern use =
           Pattern.compile("(?m)\\$\\{?" + name + "\\b|\\b" + name + "\\b(?!=|:[ \\t]*[^\\s,}])");
-      if (scan.texts().values().stream().anyMatch(use.asPredicate())) {
+      if (scan.fileTexts().values().stream().anyMatch(use.asPredicate())) {
         return requireCompose("only Compose can take " + name + " from a file")
             .model(stack, profiles, warn);
       }
@@ -181,7 +182,7 @@ final class ComposeReader {
     if (fixedFormat.equals(Optional.of(FileFormat.STACK))) {
       sources
           .scan()
-          .complexEnvLines()
+          .composeOnlyEnvLines()
           .forEach(location -> warn.accept(location + ": Compose interprets its quotes, $ and #"));
     }
     return model.put(FormatDetection.ACCEPTED_BY, "compose");
@@ -191,7 +192,7 @@ final class ComposeReader {
   private ObjectNode withoutCompose(ObjectNode model) throws IOException {
     ComposeScan scan = sources.scan();
     Optional<String> disagreement =
-        Stream.of(scan.complexEnvLines(), scan.droppedByStackConfig())
+        Stream.of(scan.composeOnlyEnvLines(), scan.droppedByStackConfig())
             .flatMap(Set::stream)
             .findFirst()
             .or(() -> Optional.of("several files").filter(_ -> sources.composeFiles().size() > 1));
@@ -246,7 +247,7 @@ final class ComposeReader {
             + ", or Debian's package docker-compose");
   }
 
-  private Map<String, String> plainVariables() throws IOException {
+  private Map<String, String> parseEnvFiles() throws IOException {
     Map<String, String> variables = new HashMap<>();
     for (Map.Entry<Path, String> file : sources.envFiles().entrySet()) {
       Optional<Integer> line = EnvText.firstComplexLine(file.getValue());

@@ -45,7 +45,7 @@ final class ComposeScan {
   private boolean needsCompose;
 
   /** Returns the text of each file, with LF line ends and no byte order mark. */
-  Map<Path, String> texts() {
+  Map<Path, String> fileTexts() {
     return texts;
   }
 
@@ -76,7 +76,7 @@ final class ComposeScan {
   }
 
   /** Returns "line N of FILE" for each env file's first line that only Compose interprets. */
-  Set<String> complexEnvLines() {
+  Set<String> composeOnlyEnvLines() {
     return complexEnvLines;
   }
 

@@ -52,7 +52,7 @@ final class ComposeSources implements AutoCloseable {
       composePaths.add(logicalPath(file));
       scan.addCompose(composePaths.getLast(), TextFile.read(readablePath(file, shell)), directory);
     }
-    for (Map.Entry<Path, String> file : scan.texts().entrySet()) {
+    for (Map.Entry<Path, String> file : scan.fileTexts().entrySet()) {
       mirrored |=
           !Files.isRegularFile(file.getKey())
               || !Arrays.equals(Files.readAllBytes(file.getKey()), file.getValue().getBytes(UTF_8));
@@ -132,7 +132,7 @@ final class ComposeSources implements AutoCloseable {
   }
 
   private void writeCopies() throws IOException {
-    for (Map.Entry<Path, String> file : scan.texts().entrySet()) {
+    for (Map.Entry<Path, String> file : scan.fileTexts().entrySet()) {
       String text = file.getValue();
       for (String reference : scan.absoluteReferences()) {
         text =
@@ -149,7 +149,7 @@ final class ComposeSources implements AutoCloseable {
   /** Links all other files. Runs after the copies, so that nothing is written through a link. */
   private void linkOtherFiles() throws IOException {
     Set<Path> parents = new HashSet<>();
-    scan.texts()
+    scan.fileTexts()
         .keySet()
         .forEach(
             file ->

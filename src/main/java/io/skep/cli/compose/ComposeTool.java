@@ -36,7 +36,8 @@ record ComposeTool(
     shell.findOnPath("docker-compose").ifPresent(program -> programs.add(List.of(program)));
     Map<String, String> variables = new HashMap<>(shell.variables());
     // Compose needs no engine to read files, but would still log in to an ssh:// host.
-    if (sources.scan().texts().values().stream().noneMatch(text -> text.contains("DOCKER_HOST"))) {
+    if (sources.scan().fileTexts().values().stream()
+        .noneMatch(text -> text.contains("DOCKER_HOST"))) {
       variables.put("DOCKER_HOST", "unix:///dev/null");
       variables.remove("DOCKER_TLS_VERIFY");
     }
@@ -75,12 +76,12 @@ record ComposeTool(
   }
 
   private boolean mayHaveSkepExtensions() {
-    return sources.scan().texts().values().stream().anyMatch(SKEP_EXTENSION.asPredicate());
+    return sources.scan().fileTexts().values().stream().anyMatch(SKEP_EXTENSION.asPredicate());
   }
 
   private boolean mayHaveClusterVolumes(JsonNode model) {
     return model.path("services").findValuesAsText("type").contains("cluster")
-        || sources.scan().texts().values().stream()
+        || sources.scan().fileTexts().values().stream()
             .anyMatch(text -> text.contains(ClusterSpecs.KEY));
   }
 

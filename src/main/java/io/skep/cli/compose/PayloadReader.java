@@ -35,25 +35,25 @@ record PayloadReader(
     Map<String, String> includedValues,
     Consumer<String> warn) {
   /** Returns base64 contents by key; drops unreadable, unused entries from the model's section. */
-  ObjectNode readSection(ObjectNode model, String section) throws IOException {
+  ObjectNode readSection(ObjectNode model, String sectionName) throws IOException {
     Set<String> used = new HashSet<>();
     model
         .path("services")
-        .forEach(service -> used.addAll(service.path(section).findValuesAsText("source")));
+        .forEach(service -> used.addAll(service.path(sectionName).findValuesAsText("source")));
     ObjectNode contents = model.objectNode();
     List<String> problems = new ArrayList<>();
-    for (String key : model.path(section).propertyStream().map(Map.Entry::getKey).toList()) {
-      JsonNode declared = model.path(section).path(key);
+    for (String key : model.path(sectionName).propertyStream().map(Map.Entry::getKey).toList()) {
+      JsonNode declared = model.path(sectionName).path(key);
       if (declared.path("external").asBoolean()
           || !(declared.has("file") || declared.has("environment"))) {
         continue;
       }
       try {
         if (declared.has("file")) {
-          readFile((ObjectNode) declared, section).ifPresent(bytes -> contents.put(key, bytes));
+          readFile((ObjectNode) declared, sectionName).ifPresent(bytes -> contents.put(key, bytes));
         } else {
           String includedValue =
-              section.equals("secrets") ? includedValues.getOrDefault(key, "") : "";
+              sectionName.equals("secrets") ? includedValues.getOrDefault(key, "") : "";
           contents.put(
               key, base64(readVariable(declared.path("environment").asText(), includedValue)));
         }
@@ -61,11 +61,11 @@ record PayloadReader(
         ((ObjectNode) declared).remove("content");
       } catch (IOException e) {
         if (used.contains(key)) {
-          problems.add(section + "." + key + ": " + e.getMessage());
+          problems.add(sectionName + "." + key + ": " + e.getMessage());
         } else {
           warn.accept(
-              section + "." + key + ": left out, as no service uses it and " + e.getMessage());
-          model.withObjectProperty(section).remove(key);
+              sectionName + "." + key + ": left out, as no service uses it and " + e.getMessage());
+          model.withObjectProperty(sectionName).remove(key);
         }
       }
     }
@@ -86,10 +86,10 @@ record PayloadReader(
   }
 
   /** Returns the content in base64, or marks in the model why a swarm cannot store it. */
-  private Optional<String> readFile(ObjectNode declared, String section) throws IOException {
+  private Optional<String> readFile(ObjectNode declared, String sectionName) throws IOException {
     Path file = shell.resolve(declared.path("file").asText().replace("$$", "$"));
     int maxBytes =
-        section.equals("secrets")
+        sectionName.equals("secrets")
             ? PayloadSpecs.SECRET_LIMIT_BYTES
             : PayloadSpecs.CONFIG_LIMIT_BYTES;
     boolean isDirectory = Files.isDirectory(file);

@@ -72,11 +72,11 @@ final class StackConfig {
         (ObjectNode)
             YamlTree.mapStrings(
                 new YamlTree(output.text()).mapping(), text -> text.replace("$", "$$"));
-    ArrayNode dropped = model.arrayNode(); // from the CLI's warnings
+    ArrayNode droppedPorts = model.arrayNode(); // from the CLI's warnings
     output.messages().stream()
         .map(DROPPED_ADDRESS::matcher)
         .filter(Matcher::matches)
-        .forEach(line -> dropped.add(ComposeV1Model.port(line.group(1))));
+        .forEach(line -> droppedPorts.add(ComposeV1Model.port(line.group(1))));
     for (Map.Entry<String, JsonNode> entry : model.path("services").properties()) {
       ObjectNode service = (ObjectNode) entry.getValue();
       service.remove("env_file");
@@ -86,7 +86,7 @@ final class StackConfig {
             "ports",
             withHostAddresses(
                 service.path("ports"),
-                composeService.has("ports") ? composeService.path("ports") : dropped));
+                composeService.has("ports") ? composeService.path("ports") : droppedPorts));
       }
     }
     return model;

@@ -22,7 +22,7 @@ final class CommandOrigin {
    * the group leader's command line is what was typed: this command, perhaps after sudo, or a
    * script.
    */
-  static boolean isPerson() {
+  static boolean isTypedByUser() {
     try {
       if (!Files.readSymbolicLink(Path.of("/proc/self/fd/0"))
           .toString()

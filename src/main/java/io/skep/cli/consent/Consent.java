@@ -30,7 +30,7 @@ public final class Consent {
   private CommandSpec spec = CommandSpec.create();
 
   /** Whether a command makes its change in a script without either option. Scripts rely on it. */
-  public enum ScriptDefault {
+  public enum WhenScripted {
     ACTS,
     PREVIEWS,
     /** Asks if the script has a terminal, and otherwise acts. */
@@ -47,12 +47,12 @@ public final class Consent {
     return spec.commandLine().getParseResult().matchedOptionValue("--json", false);
   }
 
-  public boolean needsPreview(ScriptDefault script) {
-    return dryRun || (!yes && (script != ScriptDefault.ACTS || CommandOrigin.isPerson()));
+  public boolean needsPreview(WhenScripted script) {
+    return dryRun || (!yes && (script != WhenScripted.ACTS || CommandOrigin.isTypedByUser()));
   }
 
   /** Whether to make the change. Throws {@link CommandFailed} on "no" or if nobody can answer. */
-  public boolean isConfirmed(String question, ScriptDefault script) {
+  public boolean isConfirmed(String question, WhenScripted script) {
     if (dryRun) {
       previewWriter().println("Nothing was changed.");
       return false;
@@ -62,10 +62,11 @@ public final class Consent {
     }
     boolean asks =
         switch (script) {
-          case ACTS -> CommandOrigin.isPerson();
+          case ACTS -> CommandOrigin.isTypedByUser();
           case PREVIEWS ->
-              Terminal.isAttached() && CommandOrigin.isPerson(); // not when piped to a pager
-          case ASKS_OR_ACTS, ASKS_OR_FAILS -> Terminal.isAttached() || CommandOrigin.isPerson();
+              Terminal.isAttached() && CommandOrigin.isTypedByUser(); // not when piped to a pager
+          case ASKS_OR_ACTS, ASKS_OR_FAILS ->
+              Terminal.isAttached() || CommandOrigin.isTypedByUser();
         };
     if (asks) {
       if (!(Terminal.isAttached() ? agrees(previewWriter(), question) : agreesOnTty(question))) {
@@ -85,7 +86,7 @@ public final class Consent {
   }
 
   /** Previews "This will ACTION.", and returns whether to make the change. */
-  public boolean confirm(String action, ScriptDefault script) {
+  public boolean confirm(String action, WhenScripted script) {
     if (needsPreview(script)) {
       previewWriter()
           .println(PlainText.line((dryRun ? "This would " : "This will ") + action + "."));
@@ -99,7 +100,7 @@ public final class Consent {
   }
 
   public boolean confirm(String action) {
-    return confirm(action, ScriptDefault.ACTS);
+    return confirm(action, WhenScripted.ACTS);
   }
 
   /** Asks on the terminal, and returns whether the answer is yes; false without a terminal. */

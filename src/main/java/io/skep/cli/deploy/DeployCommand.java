@@ -128,7 +128,7 @@ public final class DeployCommand implements Callable<Integer> {
             () -> {
               try (ApiClient client = api.connect()) {
                 return Optional.of(FileFormat.STACK)
-                    .filter(_ -> !client.hasDefault(Default.COMPOSE_SEMANTICS));
+                    .filter(_ -> !client.hasAdoptedDefault(Default.COMPOSE_SEMANTICS));
               }
             });
   }
@@ -169,7 +169,7 @@ public final class DeployCommand implements Callable<Integer> {
           "stack: '" + stack + "' (expected: a name of letters, digits, - and _)");
     }
     ComposeFiles files =
-        compose.onContext(api::useContextOfFiles).read(stack, this::defaultFormat, warn);
+        compose.onDockerContext(api::useContextOfFiles).read(stack, this::defaultFormat, warn);
     ObjectNode body =
         files
             .body()

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
 import io.skep.cli.output.TimeText;
@@ -120,7 +120,7 @@ public final class DeploymentCommands {
           boolean noRollback) {
     try (ApiClient client = api.connect()) {
       String id = idOrStack;
-      if (consent.needsPreview(ScriptDefault.ACTS)) { // a script is not prompted
+      if (consent.needsPreview(WhenScripted.ACTS)) { // a script is not prompted
         JsonNode found = client.get(path(idOrStack));
         id = found.path("id").asText(); // A newer deployment may start during the prompt.
         table(List.of(found)).print(consent.previewWriter());

@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.input.DurationText;
 import io.skep.model.json.PlainJson;
@@ -103,7 +103,7 @@ public final class RolloutOptions {
           target.onPlanned().run();
           return execute(client, out, target, body, consent, result.set("plan", plan));
         } catch (CommandFailed failure) {
-          awaitTurn(failure, out, result, deadline);
+          awaitBlockerOrThrow(failure, out, result, deadline);
         }
       }
     } catch (CommandFailed failure) {
@@ -115,7 +115,8 @@ public final class RolloutOptions {
   }
 
   /** With --wait, sleeps if another deployment blocks this one; otherwise rethrows. */
-  private void awaitTurn(CommandFailed failure, PrintWriter out, ObjectNode result, long deadline) {
+  private void awaitBlockerOrThrow(
+      CommandFailed failure, PrintWriter out, ObjectNode result, long deadline) {
     Matcher blocked = BLOCKED_MESSAGE.matcher(String.valueOf(failure.getMessage()));
     if (failure.status() != 409 || !blocked.find()) {
       result.remove("blockedBy");
@@ -167,11 +168,11 @@ public final class RolloutOptions {
   // The enum says what happens in a script that passes neither --yes nor --dry-run.
   private static boolean isConfirmed(Consent consent, JsonNode plan) {
     if (plan.has("operation")) {
-      return consent.isConfirmed("Continue?", ScriptDefault.ACTS);
+      return consent.isConfirmed("Continue?", WhenScripted.ACTS);
     }
     return plan.has("undoes")
-        ? consent.isConfirmed("Undo?", ScriptDefault.PREVIEWS)
-        : consent.isConfirmed("Deploy?", ScriptDefault.ASKS_OR_ACTS);
+        ? consent.isConfirmed("Undo?", WhenScripted.PREVIEWS)
+        : consent.isConfirmed("Deploy?", WhenScripted.ASKS_OR_ACTS);
   }
 
   private static String start(ApiClient client, String path, ObjectNode body, ObjectNode result) {

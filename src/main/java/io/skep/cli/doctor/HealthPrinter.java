@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record HealthPrinter(PrintWriter out, ApiClient api) {
   private static final String OK = "ok";
 
-  void print(JsonNode health, boolean all) {
+  void print(JsonNode health, boolean allLoops) {
     Map<Boolean, List<Map.Entry<String, JsonNode>>> components =
         health
             .path("parts")
@@ -55,7 +55,7 @@ record HealthPrinter(PrintWriter out, ApiClient api) {
         .valueStream()
         .filter(
             loop ->
-                all
+                allLoops
                     || !loop.path("state").asText().equals("running")
                     || loop.path("failures").asLong() > 0
                     || loop.has("detail"))

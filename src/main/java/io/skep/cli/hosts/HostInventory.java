@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class HostInventory implements AutoCloseable {
   private static final int MAX_PROBED_ADDRESSES = 4;
 
-  private final String context;
+  private final String contextName;
   private final @Nullable SwarmContext existingContext;
   private final List<RemoteHost> allHosts = new ArrayList<>();
 
@@ -38,8 +38,8 @@ final class HostInventory implements AutoCloseable {
   private @Nullable Swarm swarm;
   private @Nullable FailoverClient managers;
 
-  HostInventory(String context, @Nullable SwarmContext existingContext) {
-    this.context = context;
+  HostInventory(String contextName, @Nullable SwarmContext existingContext) {
+    this.contextName = contextName;
     this.existingContext = existingContext;
   }
 
@@ -81,7 +81,7 @@ final class HostInventory implements AutoCloseable {
         throw new CommandFailed(
             ("no manager of the context %s answers. Name one, give a new swarm another --context,"
                     + " or run docker context rm %1$s if that swarm is gone. %s")
-                .formatted(context, String.join(" ", notes))
+                .formatted(contextName, String.join(" ", notes))
                 .strip());
       }
     }
@@ -132,22 +132,22 @@ final class HostInventory implements AutoCloseable {
   }
 
   /** Finds the private addresses at which another host sees each new host's SSH host key. */
-  void probe(AddressChoice choice) {
+  void probeAddresses(AddressChoice choice) {
     List<RemoteHost> hosts = List.copyOf(factsByHost.keySet());
     for (RemoteHost host : hosts) {
-      HostFacts before = facts(host);
+      HostFacts hostFacts = facts(host);
       RemoteHost prober =
           managers != null
               ? managers.lastResponder()
               : hosts.get((hosts.indexOf(host) + 1) % hosts.size());
       List<IpAddress> addresses =
-          choice.hosts().contains(before) ? choice.addressesToProbe(before) : List.of();
+          choice.hosts().contains(hostFacts) ? choice.addressesToProbe(hostFacts) : List.of();
       for (IpAddress address : addresses.stream().limit(MAX_PROBED_ADDRESSES).toList()) {
         String keys =
             prober.run(
                 "ssh-keyscan -T 3 -t ed25519,ecdsa -p %d %s 2>/dev/null; true"
                     .formatted(host.shell().serverPort(), address));
-        if (before.all("host-key").stream().anyMatch(keys::contains)) {
+        if (hostFacts.all("host-key").stream().anyMatch(keys::contains)) {
           factsByHost.put(host, facts(host).withValue(HostFacts.REACHED_AT, address.text()));
         }
       }
@@ -202,7 +202,7 @@ final class HostInventory implements AutoCloseable {
     return Optional.ofNullable(managers);
   }
 
-  List<SwarmContext.Host> previousHosts() {
+  List<SwarmContext.Host> contextHosts() {
     return existingContext == null ? List.of() : existingContext.hosts();
   }
 

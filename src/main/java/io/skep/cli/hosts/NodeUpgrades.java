@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.hosts.PackageOptions.StagedPackage;
 import io.skep.cli.output.Table;
 import io.skep.membership.hosts.HostFacts;
@@ -56,7 +56,7 @@ public record NodeUpgrades(
               .toList();
       if (!chosen.isEmpty()) {
         printPlan(maintenance, chosen, factsOf);
-        if (!consent.isConfirmed("Upgrade them?", ScriptDefault.ASKS_OR_FAILS)) {
+        if (!consent.isConfirmed("Upgrade them?", WhenScripted.ASKS_OR_FAILS)) {
           options.print(spec, maintenance.toJson(chosen, true), _ -> {});
           return 0;
         }
@@ -111,12 +111,12 @@ public record NodeUpgrades(
       RollingMaintenance maintenance,
       List<ListedNode> chosen,
       Function<ListedNode, HostFacts> facts) {
-    packages.buildMissing(chosen.stream().map(facts).toList(), maintenance::printLine);
+    packages.buildMissingPackages(chosen.stream().map(facts).toList(), maintenance::printLine);
     maintenance.printLine("Bringing the package to the hosts");
     Map<String, StagedPackage> prepared = new HashMap<>();
     List<StagedPackage> all =
         HostPolling.inParallel(
-            chosen, node -> packages.prepare(maintenance.host(node), facts.apply(node)));
+            chosen, node -> packages.stage(maintenance.host(node), facts.apply(node)));
     IntStream.range(0, all.size()).forEach(i -> prepared.put(chosen.get(i).id(), all.get(i)));
     int format = maintenance.managers().get("/skep/v1/upgrade").path("format").asInt();
     for (StagedPackage each : all) {

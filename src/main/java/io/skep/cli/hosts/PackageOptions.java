@@ -62,7 +62,7 @@ public final class PackageOptions {
     }
 
     String installCommand() {
-      return "install_skep " + argument + " " + RemoteHost.quoted(sha256);
+      return "install_skep " + argument + " " + RemoteHost.shellQuoted(sha256);
     }
 
     /** Returns the package's release. An unknown version is treated as a later release. */
@@ -153,14 +153,14 @@ public final class PackageOptions {
 
   /** Whether the host is known to have this package; always false for one from apt. */
   boolean isInstalledOn(HostFacts host) {
-    return packageFor(host).filter(file -> prepared(file).isInstalledOn(host)).isPresent();
+    return packageFor(host).filter(file -> staged(file).isInstalledOn(host)).isPresent();
   }
 
-  private static StagedPackage prepared(PackageFile file) {
+  private static StagedPackage staged(PackageFile file) {
     return new StagedPackage(REMOTE_PATH, file.version(), file.sha256());
   }
 
-  void buildMissing(List<HostFacts> hosts, Consumer<String> progress) {
+  void buildMissingPackages(List<HostFacts> hosts, Consumer<String> progress) {
     for (HostFacts host : hosts) {
       if (buildsFromCheckout() && packageFor(host).isEmpty()) {
         progress.accept(
@@ -171,12 +171,12 @@ public final class PackageOptions {
   }
 
   /** Downloads the package and its dependencies to a host, without installing anything. */
-  StagedPackage prepare(RemoteHost host, HostFacts facts) {
+  StagedPackage stage(RemoteHost host, HostFacts facts) {
     PackageFile file = packageFor(facts).orElse(null);
     if (file == null) {
       if (!source.isEmpty()) {
         host.runPackageScript(
-            "add_source " + RemoteHost.quoted(source), new ByteArrayInputStream(key));
+            "add_source " + RemoteHost.shellQuoted(source), new ByteArrayInputStream(key));
       }
       return new StagedPackage(
           "skep", host.runPackageScript("prepare skep").replaceFirst("^skep ", "").strip(), "");
@@ -202,6 +202,6 @@ public final class PackageOptions {
       throw new CommandFailed(
           "--package: %s has %s (expected: skep %s)".formatted(file.path(), found, file.version()));
     }
-    return prepared(file);
+    return staged(file);
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.Table;
 import io.skep.membership.hosts.ListedNode;
 import io.skep.membership.hosts.RebootMark;
@@ -52,22 +52,22 @@ public final class RebootCommand implements Callable<Integer> {
     try (RollingMaintenance maintenance =
         new RollingMaintenance(options, maintenanceOptions, consent.previewWriter())) {
       Instant now = Instant.now();
-      List<ListedNode> named = maintenance.selectNodes(names);
-      List<ListedNode> marked =
-          named.stream()
+      List<ListedNode> selected = maintenance.selectNodes(names);
+      List<ListedNode> unfinished =
+          selected.stream()
               .filter(
                   node -> RebootMark.of(node).filter(mark -> mark.isResumableAt(now)).isPresent())
               .toList();
       // Without names, resume an interrupted run if there is one.
-      List<ListedNode> chosen = marked.isEmpty() || !names.isEmpty() ? named : marked;
-      requireRebootable(maintenance, chosen);
-      printPlan(maintenance, chosen, !marked.isEmpty());
-      if (!consent.isConfirmed("Reboot them?", ScriptDefault.ASKS_OR_FAILS)) {
-        options.print(spec, maintenance.toJson(chosen, true), _ -> {});
+      List<ListedNode> toReboot = unfinished.isEmpty() || !names.isEmpty() ? selected : unfinished;
+      requireRebootable(maintenance, toReboot);
+      printPlan(maintenance, toReboot, !unfinished.isEmpty());
+      if (!consent.isConfirmed("Reboot them?", WhenScripted.ASKS_OR_FAILS)) {
+        options.print(spec, maintenance.toJson(toReboot, true), _ -> {});
         return 0;
       }
-      for (ListedNode node : chosen) {
-        if (!marked.contains(node)) {
+      for (ListedNode node : toReboot) {
+        if (!unfinished.contains(node)) {
           String bootId = maintenance.host(node).run(READ_BOOT_ID).strip();
           mark(
               maintenance,
@@ -76,7 +76,7 @@ public final class RebootCommand implements Callable<Integer> {
         }
       }
       maintenance.forEachNode(
-          chosen,
+          toReboot,
           node -> reboot(maintenance, node),
           node -> node.withObjectProperty("Labels").remove(RebootMark.LABEL));
       maintenance.runAndAwaitUpdates(
@@ -87,13 +87,13 @@ public final class RebootCommand implements Callable<Integer> {
                       api -> api.post("/skep/v1/rebalance", PlainJson.MAPPER.createObjectNode())));
       options.print(
           spec,
-          maintenance.toJson(chosen, false),
+          maintenance.toJson(toReboot, false),
           out -> out.println("The hosts are rebooted, and the tasks are spread over them again."));
       return 0;
     }
   }
 
-  private static void requireRebootable(RollingMaintenance maintenance, List<ListedNode> chosen) {
+  private static void requireRebootable(RollingMaintenance maintenance, List<ListedNode> toReboot) {
     for (JsonNode node : maintenance.managers().get("/skep/v1/upgrade").path("nodes")) {
       if (node.path("role").asText().equals("manager")
           // An older storage format means a release that ignores the reboot label.
@@ -103,7 +103,7 @@ public final class RebootCommand implements Callable<Integer> {
                 .formatted(node.path("node").asText(), node.path("version").asText()));
       }
     }
-    for (ListedNode node : chosen) {
+    for (ListedNode node : toReboot) {
       if (node.availability().equals("pause")) {
         throw new CommandFailed(
             node.name()
@@ -112,7 +112,8 @@ public final class RebootCommand implements Callable<Integer> {
     }
   }
 
-  private void printPlan(RollingMaintenance maintenance, List<ListedNode> chosen, boolean resumes) {
+  private void printPlan(
+      RollingMaintenance maintenance, List<ListedNode> toReboot, boolean resumes) {
     maintenance.printLine(
         "%s the hosts of the context %s, in this order:"
             .formatted(
@@ -120,7 +121,7 @@ public final class RebootCommand implements Callable<Integer> {
                 maintenance.context()));
     JsonNode volumes = maintenance.managers().get("/skep/v1/data").path("volumes");
     Table table = new Table("NODE", "HOST", "DOWN WITH IT");
-    for (ListedNode node : chosen) {
+    for (ListedNode node : toReboot) {
       table.add(
           node.name() + (node.isLeader() ? " (leader)" : ""),
           maintenance.host(node).userAndHost(),
@@ -136,7 +137,7 @@ public final class RebootCommand implements Callable<Integer> {
               .collect(Collectors.joining(", ")));
     }
     table.print(consent.previewWriter());
-    maintenance.printWarnings(chosen);
+    maintenance.printWarnings(toReboot);
   }
 
   private static void mark(RollingMaintenance maintenance, ListedNode node, RebootMark mark) {
@@ -194,7 +195,7 @@ public final class RebootCommand implements Callable<Integer> {
             spec ->
                 spec.put("Availability", "drain")
                     .withObjectProperty("Labels")
-                    .put(DrainDeadline.ONCE_LABEL, "never"));
+                    .put(DrainDeadline.THIS_DRAIN_LABEL, "never"));
     HostPolling.pollOrFail(
         maintenance.timeout(),
         () ->

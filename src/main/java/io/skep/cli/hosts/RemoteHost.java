@@ -76,7 +76,7 @@ final class RemoteHost implements AutoCloseable {
     return new CommandFailed(userAndHost() + ": " + message);
   }
 
-  static String quoted(String word) {
+  static String shellQuoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 

@@ -10,7 +10,7 @@ import io.skep.cli.client.ProjectContext;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.client.SwarmContext;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.tunnel.SshAddress;
 import io.skep.membership.hosts.IpAddress;
 import io.skep.membership.hosts.SetupPlan;
@@ -91,7 +91,7 @@ public final class SetupCommand implements Callable<Integer> {
           throw new CommandFailed(
               "no host is named (expected: USER@HOST..., or --email for the proxy alone)");
         }
-        return proxy.deploy(spec.commandLine().getOut(), forwardedOptions());
+        return proxy.deploy(spec.commandLine().getOut(), optionsForDeploy());
       }
       String context =
           existing
@@ -138,7 +138,7 @@ public final class SetupCommand implements Callable<Integer> {
         .toList();
   }
 
-  private List<String> forwardedOptions() {
+  private List<String> optionsForDeploy() {
     List<String> forwarded = new ArrayList<>();
     for (String name : List.of("--host", "--context")) {
       Optional.ofNullable(spec.findOption(name).<String>getValue())
@@ -181,7 +181,7 @@ public final class SetupCommand implements Callable<Integer> {
                 nodesToRemove,
                 proxy != null || services.findValuesAsText("PublishedPort").contains("443"));
     // Tests at which private addresses the new hosts can be reached from another host.
-    inventory.probe(request.get().addresses(inventory.swarm()));
+    inventory.probeAddresses(request.get().addresses(inventory.swarm()));
     SetupPlan plan = SetupPlan.of(request.get(), inventory.swarm());
     List<String> refusals = new ArrayList<>(plan.refusals());
     request.get().newHosts(inventory.swarm()).stream()
@@ -210,7 +210,7 @@ public final class SetupCommand implements Callable<Integer> {
           .put("steps", planText.describeSteps(step));
     }
     // Without --yes or --dry-run, a script is asked if it has a terminal, and fails if not.
-    if (!consent.isConfirmed("Go on?", ScriptDefault.ASKS_OR_FAILS)) {
+    if (!consent.isConfirmed("Go on?", WhenScripted.ASKS_OR_FAILS)) {
       options.print(spec, json, _ -> {});
       return 0;
     }

@@ -77,7 +77,7 @@ final class SetupRun {
             step -> members.put(inventory.host(step.host()), step.host().get(HostFacts.NODE_ID)));
     FailoverClient managers = inventory.managers().orElseGet(this::create);
     saveContext(managers);
-    plan.removals().forEach(managers::removeNode);
+    plan.lostNodes().forEach(managers::removeNode);
     JsonNode tokens = managers.get("/swarm").path("JoinTokens");
     List<String> addresses =
         managers.get("/nodes").findValues("ManagerStatus").stream()
@@ -104,8 +104,8 @@ final class SetupRun {
     }
     awaitNodes(managers);
     saveContext(managers);
-    SetupPlan.Swarm before = inventory.swarm();
-    if (before == null || before.isCreatedBySetup()) {
+    SetupPlan.Swarm existingSwarm = inventory.swarm();
+    if (existingSwarm == null || existingSwarm.isCreatedBySetup()) {
       enableBackups(managers);
     }
     return managers;
@@ -117,12 +117,12 @@ final class SetupRun {
         steps(JoinMode.CREATES, JoinMode.JOINS_AS_MANAGER, JoinMode.JOINS_AS_WORKER);
     List<HostFacts> withoutSkep =
         newHosts.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
-    packages.buildMissing(withoutSkep, this::printLine);
+    packages.buildMissingPackages(withoutSkep, this::printLine);
     if (!withoutSkep.isEmpty()) {
       printLine("Bringing the package to the hosts");
     }
     List<PackageOptions.StagedPackage> prepared =
-        HostPolling.inParallel(withoutSkep, host -> packages.prepare(inventory.host(host), host));
+        HostPolling.inParallel(withoutSkep, host -> packages.stage(inventory.host(host), host));
     Stream.concat(
             prepared.stream(),
             newHosts.stream()
@@ -156,7 +156,7 @@ final class SetupRun {
               String user = host.shell().loginUser();
               return host.run(
                   "skep context --host unix:///run/skep/skep.sock --user "
-                      + RemoteHost.quoted(user)
+                      + RemoteHost.shellQuoted(user)
                       + " >&2");
             });
   }
@@ -217,7 +217,7 @@ final class SetupRun {
   }
 
   private void awaitNodes(FailoverClient managers) {
-    Set<String> changed =
+    Set<String> newOrPromoted =
         Stream.concat(
                 members.entrySet().stream()
                     .filter(each -> !inventory.facts(each.getKey()).has(HostFacts.NODE_ID))
@@ -228,7 +228,7 @@ final class SetupRun {
         NODE_TIMEOUT,
         () ->
             managers.nodes().stream()
-                .filter(node -> changed.contains(node.id()) && !node.isUp())
+                .filter(node -> newOrPromoted.contains(node.id()) && !node.isUp())
                 .map(
                     node ->
                         node.state().equals("ready")
@@ -244,7 +244,7 @@ final class SetupRun {
     Map<String, ListedNode> nodes =
         managers.nodes().stream().collect(Collectors.toMap(ListedNode::id, node -> node));
     Map<String, SwarmContext.Host> hosts = new LinkedHashMap<>();
-    inventory.previousHosts().forEach(host -> hosts.put(host.nodeId(), host));
+    inventory.contextHosts().forEach(host -> hosts.put(host.nodeId(), host));
     members.forEach((host, id) -> hosts.put(id, new SwarmContext.Host(host.address(), id)));
     List<SwarmContext.Host> remaining =
         hosts.values().stream()

@@ -25,7 +25,7 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
                     step.address(),
                     describeSteps(step)));
     table.print(out);
-    plan.removals()
+    plan.lostNodes()
         .forEach(node -> out.println("The node " + node.name() + " is down, and is removed."));
     plan.promotions().forEach(node -> out.println(node.name() + " becomes a manager."));
     if (isNewSwarm) {

@@ -98,7 +98,7 @@ public final class LogsCommand implements Callable<Integer> {
       if (follow) {
         gaps.start();
       }
-      boolean isComplete = true;
+      boolean readAllLogs = true;
       // checkError() is true once a reader of the output, such as head, has exited.
       for (boolean isDone = false; !isDone && !out.checkError(); ) {
         isDone = openStreams.await(PRINT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -108,12 +108,12 @@ public final class LogsCommand implements Callable<Integer> {
           out.flush();
           for (String warning = warnings.poll(); warning != null; warning = warnings.poll()) {
             err.println(warning);
-            isComplete = false;
+            readAllLogs = false;
           }
         }
       }
       gaps.interrupt();
-      return isComplete ? 0 : 1;
+      return readAllLogs ? 0 : 1;
     }
   }
 

@@ -59,7 +59,7 @@ record ControlPort(String host, int port) {
     try (Socket plain = connect(port);
         SSLSocket tls =
             (SSLSocket)
-                JoinTrust.managersOf(rootCa)
+                JoinTrust.managersSignedBy(rootCa)
                     .getSocketFactory()
                     .createSocket(plain, host, port, true)) {
       tls.startHandshake();

@@ -26,7 +26,7 @@ record DockerContext(URI skep, Progress progress) {
   }
 
   /** Undoes {@link #useSkep}. Does nothing if {@code docker} is not installed. */
-  void useEngine() {
+  void switchToEngine() {
     if (runDockerContext("inspect", "--format", "{{.Name}}").equals("skep")) {
       runDockerContext("use", "default");
     }

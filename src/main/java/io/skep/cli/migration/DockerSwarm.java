@@ -95,21 +95,22 @@ record DockerSwarm(ApiClient engine, Progress progress) {
    * doubts} are the slots whose data has an unknown location.
    */
   ReturnPlan restart(SavedSwarm saved) {
-    Inventory old = saved.inventory();
+    Inventory beforeMigration = saved.inventory();
     Inventory current = SwarmReader.servicesAndNodes(engine);
     Set<String> ready = readyNodeIds();
     List<Inventory.Node> readyNodes =
         current.nodes().stream().filter(it -> ready.contains(it.id())).toList();
     ReturnPlan plan =
-        ReturnPlan.of(old, saved.scope(), current.withNodes(readyNodes), saved.doubts());
-    plan.replicas().keySet().forEach(service -> scale(old, service, 0));
-    plan.replicas().keySet().forEach(service -> removeTasks(old, service));
+        ReturnPlan.of(
+            beforeMigration, saved.importScope(), current.withNodes(readyNodes), saved.doubts());
+    plan.replicas().keySet().forEach(service -> scale(beforeMigration, service, 0));
+    plan.replicas().keySet().forEach(service -> removeTasks(beforeMigration, service));
     // Other services, whose restart policy would treat the migration's stop as final.
-    SortedMap<String, Long> toReset = plan.servicesToReset(old, current);
-    toReset.keySet().forEach(service -> resetTasks(old, service));
-    toReset.keySet().removeIf(service -> isGlobal(old, service));
-    restoreAvailability(old);
-    scaleUp(old, toReset, plan);
+    SortedMap<String, Long> toReset = plan.servicesToReset(beforeMigration, current);
+    toReset.keySet().forEach(service -> resetTasks(beforeMigration, service));
+    toReset.keySet().removeIf(service -> isGlobal(beforeMigration, service));
+    restoreAvailability(beforeMigration);
+    scaleUp(beforeMigration, toReset, plan);
     if (plan.replicas().isEmpty()) {
       return plan;
     }
@@ -118,16 +119,21 @@ record DockerSwarm(ApiClient engine, Progress progress) {
       pause();
       SpecUpdates.update(
           engine, "/nodes/" + round.node(), spec -> spec.put("Availability", "active"));
-      round.replicas().forEach((service, replicas) -> scale(old, service, replicas));
+      round.replicas().forEach((service, replicas) -> scale(beforeMigration, service, replicas));
       progress
           .await(
               TIMEOUT,
-              () -> unplacedServices(old, round).stream().map(it -> "a node for " + it).toList())
+              () ->
+                  unplacedServices(beforeMigration, round).stream()
+                      .map(it -> "a node for " + it)
+                      .toList())
           .ifPresent(
-              _ -> unplacedServices(old, round).forEach(service -> postpone(old, plan, service)));
+              _ ->
+                  unplacedServices(beforeMigration, round)
+                      .forEach(service -> postpone(beforeMigration, plan, service)));
     }
-    restoreAvailability(old);
-    scaleUp(old, plan.replicas(), plan);
+    restoreAvailability(beforeMigration);
+    scaleUp(beforeMigration, plan.replicas(), plan);
     return plan;
   }
 

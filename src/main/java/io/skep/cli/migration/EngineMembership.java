@@ -49,7 +49,7 @@ record EngineMembership(ApiClient engine, SwarmDirectory swarmDir, Progress prog
   }
 
   private void stopTasks() {
-    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK_ID_LABEL + "\"]}");
+    String filter = UrlText.encode("{\"label\":[\"" + StandaloneContainers.TASK_ID_LABEL + "\"]}");
     List<Thread> stops =
         engine
             .get("/containers/json?filters=" + filter)

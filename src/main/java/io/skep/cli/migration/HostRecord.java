@@ -19,7 +19,7 @@ record HostRecord(
     Stage stage,
     String file,
     JsonNode membership,
-    List<PlainContainers.Attachment> attachments,
+    List<StandaloneContainers.Attachment> attachments,
     boolean sendsLogins,
     @Nullable String firstManager) {
 
@@ -35,11 +35,11 @@ record HostRecord(
     return new HostRecord(next, file, membership, attachments, sendsLogins, firstManager);
   }
 
-  HostRecord withAttachments(List<PlainContainers.Attachment> others) {
+  HostRecord withAttachments(List<StandaloneContainers.Attachment> others) {
     return new HostRecord(stage, file, membership, others, sendsLogins, firstManager);
   }
 
-  boolean leadsMigration() {
+  boolean holdsPlan() {
     return !file.isEmpty();
   }
 }

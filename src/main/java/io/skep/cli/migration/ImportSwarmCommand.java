@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Endpoint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportScope;
 import io.skep.migration.Inventory;
@@ -89,10 +89,10 @@ public final class ImportSwarmCommand implements Callable<Integer> {
               + ")");
     }
     try (ApiClient skep = options.connect()) {
-      if (consent.needsPreview(ScriptDefault.PREVIEWS)) {
+      if (consent.needsPreview(WhenScripted.PREVIEWS)) {
         ArrayNode plan = prepare(skep).run(false); // a dry run
         table(plan).print(consent.previewWriter());
-        if (!consent.isConfirmed("Import?", ScriptDefault.PREVIEWS)) {
+        if (!consent.isConfirmed("Import?", WhenScripted.PREVIEWS)) {
           options.print(spec, plan, _ -> {});
           return 0;
         }

@@ -3,7 +3,7 @@ package io.skep.cli.migration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.migration.MigrationSteps;
 import io.skep.migration.MigrationSteps.ReturnStep;
 import io.skep.migration.ReturnHosts;
@@ -76,13 +76,13 @@ final class MigrateBackCommand implements Callable<Integer> {
             .or(() -> returned)
             .orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
     boolean needsConsent = MigrationSteps.needsConsentToReturn(record.stage());
-    if (needsConsent && consent.dryRun && record.leadsMigration() && isInSkep(host, record)) {
+    if (needsConsent && consent.dryRun && record.holdsPlan() && isInSkep(host, record)) {
       var _ = withDataHosts(host, record); // Only for its checks.
     }
     if ((needsConsent || consent.dryRun)
         && !consent.confirm(
             "bring Docker Swarm back, with the specs from before the move and today's data",
-            ScriptDefault.ASKS_OR_FAILS)) { // a script without a terminal needs --yes
+            WhenScripted.ASKS_OR_FAILS)) { // a script without a terminal needs --yes
       return;
     }
     if (record.stage() == Stage.PLANNED) {
@@ -91,7 +91,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     Optional<ReturnPlan> plan =
         perform(
             MigrationSteps.returnSteps(
-                record.stage(), record.leadsMigration(), () -> isInSkep(host, record)),
+                record.stage(), record.holdsPlan(), () -> isInSkep(host, record)),
             host,
             record);
     result.set(
@@ -113,7 +113,7 @@ final class MigrateBackCommand implements Callable<Integer> {
           host.progress().print("Docker Swarm runs as before");
         }
         case CHECK_FILES -> {
-          if (record.leadsMigration()) {
+          if (record.holdsPlan()) {
             host.savedSwarmFile(record).read();
           }
           host.dockerSwarm().swarmDir().requireComplete();
@@ -122,13 +122,13 @@ final class MigrateBackCommand implements Callable<Integer> {
         case AWAIT_TURN -> host.dockerSwarm().awaitTurnToReturn(record);
         case RECORD_RETURNING -> {
           if (steps.contains(ReturnStep.LEAVE_SKEP) && record.attachments().isEmpty()) {
-            record = record.withAttachments(new PlainContainers(host.engine()).attachments());
+            record = record.withAttachments(new StandaloneContainers(host.engine()).attachments());
           }
           record = host.files().write(record.withStage(Stage.RETURNING));
         }
         case LEAVE_SKEP -> leaveSkep(host, record);
         case RESUME_DOCKER -> {
-          host.dockerContext().useEngine();
+          host.dockerContext().switchToEngine();
           host.dockerSwarm().resume(record);
         }
         case RESTART_TASKS -> plan = Optional.of(restart(host, record));
@@ -136,7 +136,7 @@ final class MigrateBackCommand implements Callable<Integer> {
           host.reconnect(host.engine(), record);
           host.progress()
               .print(
-                  record.leadsMigration()
+                  record.holdsPlan()
                       ? "Docker Swarm runs again, and is starting its tasks"
                       : "This host is back; 'skep migrate back' on the first manager starts its tasks");
         }
@@ -205,7 +205,7 @@ final class MigrateBackCommand implements Callable<Integer> {
       host.progress().print("warning: slots start on their last known hosts: " + e.getMessage());
       return saved;
     }
-    ReturnHosts hosts = ReturnHosts.of(saved.inventory(), saved.scope(), skepState);
+    ReturnHosts hosts = ReturnHosts.of(saved.inventory(), saved.importScope(), skepState);
     hosts
         .refusals()
         .forEach(line -> host.progress().print((force ? "warning: " : "refused: ") + line));
@@ -231,7 +231,7 @@ final class MigrateBackCommand implements Callable<Integer> {
     if (host.dockerSwarm().swarmDir().node().isManager()) {
       pauseSkep(host);
     }
-    new PlainContainers(host.engine()).detachStopped(record.attachments());
+    new StandaloneContainers(host.engine()).detachStopped(record.attachments());
     host.skep().leave();
     host.progress().print("This host has left Skep");
   }
@@ -253,7 +253,7 @@ final class MigrateBackCommand implements Callable<Integer> {
 
   private static void cleanUp(MigratingHost host) throws IOException {
     new HostProgramsImage(host.engine()).remove(); // the image of temporary containers
-    if (host.files().read().filter(HostRecord::leadsMigration).isPresent()) {
+    if (host.files().read().filter(HostRecord::holdsPlan).isPresent()) {
       host.progress()
           .await(
               Duration.ofSeconds(15),
@@ -267,6 +267,6 @@ final class MigrateBackCommand implements Callable<Integer> {
                       .print("A network skep-migration-* is left; remove it when you like"));
     }
     host.files().delete();
-    host.dockerSwarm().swarmDir().deleteLinkedCopy();
+    host.dockerSwarm().swarmDir().deleteHardLinkBackup();
   }
 }

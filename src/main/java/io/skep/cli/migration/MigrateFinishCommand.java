@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.migration.Inventory;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
@@ -51,19 +51,19 @@ final class MigrateFinishCommand implements Callable<Integer> {
     skep.get("/swarm"); // fails on a worker, and without a leader
     Optional<SavedSwarmFile> file =
         record
-            .filter(HostRecord::leadsMigration)
+            .filter(HostRecord::holdsPlan)
             .map(host::savedSwarmFile)
             .filter(SavedSwarmFile::exists);
     Optional<SavedSwarm> saved = file.map(SavedSwarmFile::read);
     saved.ifPresent(it -> requireAllHosts(it.inventory(), skep, host.progress()));
     if (!consent.confirm(
         "delete Docker Swarm's state on all hosts and the saved secrets, which ends the way back",
-        ScriptDefault.ASKS_OR_FAILS)) {
+        WhenScripted.ASKS_OR_FAILS)) {
       return;
     }
     saved.ifPresent(it -> removeLabels(it.inventory(), skep));
     saved.ifPresent(it -> file.orElseThrow().write(it.withoutSecrets()));
-    host.dockerSwarm().swarmDir().deleteLinkedCopy(); // hard links to Docker Swarm's state
+    host.dockerSwarm().swarmDir().deleteHardLinkBackup(); // hard links to Docker Swarm's state
     JsonNode response = skep.post("/skep/v1/migration/finish", PlainJson.MAPPER.createObjectNode());
     host.files().delete();
     List<String> unfinished = new ArrayList<>();

@@ -5,7 +5,7 @@ import io.skep.ca.JoinToken;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
 import io.skep.migration.MigrationSteps;
-import io.skep.migration.MigrationSteps.Join;
+import io.skep.migration.MigrationSteps.JoinStep;
 import io.skep.migration.Stage;
 import io.skep.model.json.PlainJson;
 import java.io.IOException;
@@ -60,17 +60,17 @@ final class MigrateJoinCommand implements Callable<Integer> {
   private void join(MigratingHost host, ControlPort manager, JoinToken joinToken)
       throws IOException {
     Optional<HostRecord> inProgress = host.files().read().filter(it -> it.stage() != Stage.PLANNED);
-    if (inProgress.filter(it -> it.leadsMigration() && it.stage() != Stage.RETURNING).isPresent()) {
+    if (inProgress.filter(it -> it.holdsPlan() && it.stage() != Stage.RETURNING).isPresent()) {
       throw new CommandFailed("this manager moves first; run 'skep migrate start' here");
     }
     HostRecord record =
         inProgress.orElse(new HostRecord(Stage.PLANNED, "", PlainJson.MAPPER.nullNode()));
-    List<Join> steps = MigratingHost.requireSteps(MigrationSteps.join(record.stage()));
+    List<JoinStep> steps = MigratingHost.requireSteps(MigrationSteps.join(record.stage()));
     if (!consent.confirm(
         "move this host from Docker Swarm to Skep, once " + manager + " has moved")) {
       return;
     }
-    for (Join step : steps) {
+    for (JoinStep step : steps) {
       switch (step) {
         case AWAIT_MANAGER -> record = checkAndAwait(host, manager, joinToken);
         case RECORD_LEAVING -> record = host.recordLeaving(record);
@@ -104,7 +104,7 @@ final class MigrateJoinCommand implements Callable<Integer> {
     }
     JsonNode membership = host.dockerSwarm().info(); // the Swarm section of docker info
     host.checkCanMigrate();
-    new PlainContainers(host.engine())
+    new StandaloneContainers(host.engine())
         .engineSocketWarning()
         .forEach(line -> host.progress().print("warning: " + line));
     if (token.matchesRoot(host.dockerSwarm().swarmDir().rootCertificate())) {
@@ -131,7 +131,8 @@ final class MigrateJoinCommand implements Callable<Integer> {
     }
     List<String> rootCas = new ArrayList<>();
     // Tells the manager that this host is ready; completes only if the manager rejects it.
-    Future<?> signal = new ReadySignals(host.engine()).signal(token.text(), manager, isManager);
+    Future<?> readySignal =
+        new ReadySignals(host.engine()).signal(token.text(), manager, isManager);
     try {
       host.progress()
           .awaitOrFail(
@@ -139,12 +140,12 @@ final class MigrateJoinCommand implements Callable<Integer> {
               () -> {
                 manager.fetchSkepRootCa().ifPresent(rootCas::add);
                 // Polled until it returns nothing more to wait for.
-                return rootCas.isEmpty() && !signal.isDone()
+                return rootCas.isEmpty() && !readySignal.isDone()
                     ? List.of("'skep migrate start' on " + manager.host())
                     : List.of();
               });
     } finally {
-      signal.cancel(true);
+      readySignal.cancel(true);
     }
     return rootCas.stream().findFirst();
   }

@@ -48,7 +48,7 @@ final class MigratePlanCommand implements Callable<Integer> {
     }
     Optional<SavedSwarm> previousSwarm =
         previousRecord
-            .filter(HostRecord::leadsMigration)
+            .filter(HostRecord::holdsPlan)
             .map(host::savedSwarmFile)
             .filter(SavedSwarmFile::exists)
             .map(SavedSwarmFile::read);

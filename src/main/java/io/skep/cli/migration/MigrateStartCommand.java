@@ -8,7 +8,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Lifetime;
 import io.skep.cli.compose.RegistryLogins;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.Table;
 import io.skep.migration.ImportStep;
 import io.skep.migration.Inventory;
@@ -52,14 +52,14 @@ final class MigrateStartCommand implements Callable<Integer> {
 
   @Mixin private final MigrationOptions options = new MigrationOptions();
   @Mixin private final Consent consent = new Consent();
-  @Mixin private final SwarmCapture capture = new SwarmCapture();
+  @Mixin private final SwarmCapture swarmCapture = new SwarmCapture();
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--without",
       paramLabel = "HOST",
       description = "do not wait for this host, which moves later; may be repeated")
-  Set<String> without = new TreeSet<>();
+  Set<String> excludedHosts = new TreeSet<>();
 
   @Option(
       names = "--with-registry-auth",
@@ -82,13 +82,13 @@ final class MigrateStartCommand implements Callable<Integer> {
     HostRecord record =
         host.files()
             .read()
-            .filter(HostRecord::leadsMigration)
+            .filter(HostRecord::holdsPlan)
             .orElseThrow(
                 () -> new CommandFailed("this host has no plan; run 'skep migrate plan' first"));
     List<StartStep> steps = MigratingHost.requireSteps(MigrationSteps.start(record.stage()));
     SavedSwarmFile file = host.savedSwarmFile(record);
     SavedSwarm saved = file.read();
-    for (String name : without) {
+    for (String name : excludedHosts) {
       if (saved.inventory().nodes().stream().noneMatch(node -> node.hostname().equals(name))) {
         throw new CommandFailed("--without: " + name + " (expected: a host of the plan)");
       }
@@ -102,7 +102,7 @@ final class MigrateStartCommand implements Callable<Integer> {
             isNew
                 ? "stop all tasks once the hosts are ready, and start them again in Skep. 'skep migrate back' leads back"
                 : "go on with the migration that has begun",
-            ScriptDefault.ASKS_OR_FAILS)) {
+            WhenScripted.ASKS_OR_FAILS)) {
       return;
     }
     perform(steps, host, record, saved, serviceTimeout);
@@ -177,7 +177,7 @@ final class MigrateStartCommand implements Callable<Integer> {
     docker.pause();
     SavedSwarm saved =
         before.with(SwarmReader.importSource(host.engine()).withNodes(before.inventory().nodes()));
-    List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.scope());
+    List<String> refusals = MigrationPlan.taskRefusals(saved.inventory(), saved.importScope());
     if (!refusals.isEmpty()) {
       docker.restoreAvailability(saved.inventory());
       host.files().write(record.withStage(Stage.PLANNED));
@@ -218,7 +218,7 @@ final class MigrateStartCommand implements Callable<Integer> {
 
   private SavedSwarm reread(MigratingHost host, SavedSwarmFile file, SavedSwarm previous)
       throws IOException {
-    SavedSwarm saved = capture.read(host, Optional.of(previous));
+    SavedSwarm saved = swarmCapture.read(host, Optional.of(previous));
     if (!saved.id().equals(previous.id())) {
       throw new CommandFailed("the plan is for another swarm; run 'skep migrate plan' again");
     }
@@ -228,7 +228,8 @@ final class MigrateStartCommand implements Callable<Integer> {
 
   private List<Inventory.Node> otherNodes(SavedSwarm saved) {
     return saved.inventory().nodesUp().stream()
-        .filter(node -> !node.id().equals(saved.manager()) && !without.contains(node.hostname()))
+        .filter(
+            node -> !node.id().equals(saved.manager()) && !excludedHosts.contains(node.hostname()))
         .toList();
   }
 
@@ -246,7 +247,7 @@ final class MigrateStartCommand implements Callable<Integer> {
   private static SwarmImport newImport(
       MigratingHost host, SavedSwarm saved, Map<String, String> logins) {
     return new SwarmImport(
-        saved.inventory(), saved.base64Secrets(), saved.scope(), host.skep().api(), logins);
+        saved.inventory(), saved.base64Secrets(), saved.importScope(), host.skep().api(), logins);
   }
 
   private static boolean isLabelStep(ImportStep step) {
@@ -263,7 +264,7 @@ final class MigrateStartCommand implements Callable<Integer> {
       swarmImport.run(step -> !(step.work() instanceof ImportStep.CreateService));
       // Services may depend on standalone containers, so reconnect those first. Then wait for the
       // other hosts, so that not all replicas start on this one.
-      new PlainContainers(skep).attach(record.attachments());
+      new StandaloneContainers(skep).attach(record.attachments());
       MigrationStatus status = new MigrationStatus(saved.inventory(), skep);
       Optional<String> _ =
           progress.await(JOIN_TIMEOUT, () -> status.pendingJoins(otherNodes(saved)));
@@ -302,7 +303,7 @@ final class MigrateStartCommand implements Callable<Integer> {
               if (!absent.isEmpty() || status.hasPausedNode()) {
                 swarmImport.run(MigrateStartCommand::isLabelStep);
               }
-              return absent.isEmpty() ? status.pendingServices(without) : absent;
+              return absent.isEmpty() ? status.pendingServices(excludedHosts) : absent;
             });
     host.complete(moved);
     // A node that has just joined may not have reported its volumes yet.

@@ -41,7 +41,7 @@ record MigratingHost(
 
   /** Returns the local problems that block this host's migration, each with a remedy. */
   List<String> blockers() {
-    String filter = UrlText.encode("{\"label\":[\"" + PlainContainers.TASK_ID_LABEL + "\"]}");
+    String filter = UrlText.encode("{\"label\":[\"" + StandaloneContainers.TASK_ID_LABEL + "\"]}");
     return Stream.concat(
             SnapEngine.refusal(engine.get("/info").path("DockerRootDir").asText()).stream(),
             engine
@@ -92,29 +92,29 @@ record MigratingHost(
     }
     skep.requireReady();
     SwarmDirectory directory = dockerSwarm.swarmDir();
-    directory.deleteLinkedCopy();
+    directory.deleteHardLinkBackup();
     directory.requireComplete();
     if (directory.node().isManager()) {
       ControlPort.parse(directory.addresses().path("ListenAddr").asText()).requireFreeRaftPort();
     }
     directory.backUp(); // a trial; the backup is a copy made of hard links
-    directory.deleteLinkedCopy();
+    directory.deleteHardLinkBackup();
   }
 
   /** Records the stage, and the networks of non-task containers, which leaving disconnects. */
   HostRecord recordLeaving(HostRecord hostRecord) throws IOException {
     return files.write(
         hostRecord
-            .withAttachments(new PlainContainers(engine).attachments())
+            .withAttachments(new StandaloneContainers(engine).attachments())
             .withStage(Stage.LEAVING));
   }
 
   void leaveDockerSwarm(HostRecord hostRecord) throws IOException {
     if (dockerSwarm.isInSwarm()) {
-      new PlainContainers(engine).detachStopped(hostRecord.attachments());
+      new StandaloneContainers(engine).detachStopped(hostRecord.attachments());
       EngineGossip gossip = new EngineGossip(engine, progress);
       // If the last two engines left at once, one would hold its gossip port until a restart.
-      if (!hostRecord.leadsMigration()) {
+      if (!hostRecord.holdsPlan()) {
         gossip.awaitTurnToLeave(hostRecord.membership().path("NodeAddr").asText());
       }
       dockerSwarm.leave();
@@ -133,16 +133,16 @@ record MigratingHost(
       return hostRecord;
     }
     progress.awaitOrFail(
-        ATTACH_TIMEOUT, () -> new PlainContainers(api).attach(hostRecord.attachments()));
-    new PlainContainers(api)
-        .startFailed(hostRecord.attachments())
+        ATTACH_TIMEOUT, () -> new StandaloneContainers(api).attach(hostRecord.attachments()));
+    new StandaloneContainers(api)
+        .restartFailed(hostRecord.attachments())
         .forEach(line -> progress.print("warning: " + line));
     return files.write(hostRecord.withAttachments(List.of()));
   }
 
   /** Completes the migration: reconnects containers, switches the Docker context, cleans up. */
   void complete(HostRecord hostRecord) throws IOException {
-    new PlainContainers(skep.api()).attach(hostRecord.attachments());
+    new StandaloneContainers(skep.api()).attach(hostRecord.attachments());
     dockerContext.useSkep();
     reconnect(skep.api(), hostRecord);
     dockerSwarm.swarmDir().storeBackup();

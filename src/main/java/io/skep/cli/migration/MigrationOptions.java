@@ -40,7 +40,7 @@ final class MigrationOptions {
 
   /** Runs a step under this host's migration lock. With JSON, progress goes to stderr. */
   int run(CommandSpec command, Step step) {
-    Endpoint daemon = api.onThisHost();
+    Endpoint daemon = api.localEndpoint();
     Endpoint engineEndpoint =
         Endpoint.ofEngine(
             isDockerSocketRedirected() ? SocketPaths.RELOCATED_ENGINE : engine, System.getenv());

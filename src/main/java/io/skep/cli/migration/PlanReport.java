@@ -29,7 +29,7 @@ record PlanReport(ObjectNode json) {
     ArrayNode steps = json.putArray("steps");
     plan.steps().forEach(step -> SwarmImport.addRow(steps, step));
     ArrayNode warnings = json.putArray("warnings");
-    new PlainContainers(host.engine()).engineSocketWarning().forEach(warnings::add);
+    new StandaloneContainers(host.engine()).engineSocketWarning().forEach(warnings::add);
     plan.warnings().forEach(warnings::add);
     if (!saved.settings().at("/Spec/CAConfig/ExternalCAs").isEmpty()) {
       warnings.add("The swarm gets a root CA of its own, in place of the external one");

@@ -56,11 +56,11 @@ record ReadySignals(ApiClient engine) {
       if (!node.id().equals(saved.manager())) {
         networks.put(
             node.id(),
-            ensureNetwork(
+            getOrCreateNetworkId(
                 networkName(saved.joinToken(node), manager, node.hasManagerRole()), true));
       }
     }
-    String _ = ensureNetwork(WAITING_NETWORK, false);
+    String _ = getOrCreateNetworkId(WAITING_NETWORK, false);
     Map<String, Long> lastSeenNanos = new HashMap<>();
     String attachments = "/tasks?filters=" + UrlText.encode("{\"runtime\":[\"attachment\"]}");
     progress.awaitOrFail(
@@ -88,7 +88,7 @@ record ReadySignals(ApiClient engine) {
   /** On the leading manager: tells the hosts to stop signalling, and removes the networks. */
   void stopSignals(Progress progress) {
     removeMatching(WAITING_NETWORK::equals);
-    String _ = ensureNetwork(STOP_NETWORK, false);
+    String _ = getOrCreateNetworkId(STOP_NETWORK, false);
     Optional<String> _ =
         progress.await(
             SIGNAL_DURATION.multipliedBy(3),
@@ -103,7 +103,7 @@ record ReadySignals(ApiClient engine) {
     removeMatching(STOP_NETWORK::equals);
   }
 
-  private String ensureNetwork(String name, boolean attachable) {
+  private String getOrCreateNetworkId(String name, boolean attachable) {
     if (!networks().contains(name)) {
       engine.post(
           "/networks/create",

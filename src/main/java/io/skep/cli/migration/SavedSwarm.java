@@ -56,12 +56,12 @@ record SavedSwarm(
     return values;
   }
 
-  ImportScope.WholeSwarm scope() {
+  ImportScope.WholeSwarm importScope() {
     return new ImportScope.WholeSwarm(sharedPaths);
   }
 
   MigrationPlan plan() {
-    return MigrationPlan.of(inventory, secrets.keySet(), scope());
+    return MigrationPlan.of(inventory, secrets.keySet(), importScope());
   }
 
   Inventory.Node firstManager() {

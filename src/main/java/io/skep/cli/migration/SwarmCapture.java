@@ -76,20 +76,21 @@ final class SwarmCapture {
   private Map<String, SecretValue> secrets(
       MigratingHost host, Inventory.Node self, Map<String, SecretValue> previous) {
     Map<String, String> ids = new TreeMap<>();
-    Map<String, String> readable = new TreeMap<>();
+    Map<String, String> toRead = new TreeMap<>();
     for (JsonNode secret : host.engine().get("/secrets")) {
       JsonNode spec = secret.path("Spec");
       ids.put(spec.path("Name").asText(), secret.path("ID").asText());
       // Not readable: a templated secret (a task sees only its expansion), or one with a driver.
       if (spec.at("/Templating/Name").asText().isEmpty()
           && spec.at("/Driver/Name").asText().isEmpty()) {
-        readable.put(spec.path("Name").asText(), secret.path("ID").asText());
+        toRead.put(spec.path("Name").asText(), secret.path("ID").asText());
       }
     }
     Map<String, SecretValue> values = new TreeMap<>(previous);
     values.entrySet().removeIf(each -> !each.getValue().id().equals(ids.get(each.getKey())));
-    Map<String, String> found = new TreeMap<>(SecretReader.fromFiles(secretFiles, ids.keySet()));
-    found.forEach(
+    Map<String, String> newValues =
+        new TreeMap<>(SecretReader.fromFiles(secretFiles, ids.keySet()));
+    newValues.forEach(
         (name, data) -> {
           int size = Base64.getDecoder().decode(data).length;
           if (size == 0 || size >= PayloadSpecs.SECRET_LIMIT_BYTES) {
@@ -101,18 +102,17 @@ final class SwarmCapture {
                         PayloadSpecs.SECRET_LIMIT_BYTES - 1));
           }
         });
-    readable.keySet().removeIf(name -> values.containsKey(name) || found.containsKey(name));
-    String question =
-        "Read the values of " + readable.size() + " secrets by a short-lived service?";
-    if (!readable.isEmpty() && (readsSecrets || Consent.agrees(host.progress().out(), question))) {
+    toRead.keySet().removeIf(name -> values.containsKey(name) || newValues.containsKey(name));
+    String question = "Read the values of " + toRead.size() + " secrets by a short-lived service?";
+    if (!toRead.isEmpty() && (readsSecrets || Consent.agrees(host.progress().out(), question))) {
       if (!self.availability().equals("active")) {
         throw new CommandFailed(
             "this manager's availability is %s, so it cannot read the secrets (expected: active, or --secrets DIR)"
                 .formatted(self.availability()));
       }
-      found.putAll(new SecretReader(host.engine(), self.id(), host.progress()).read(readable));
+      newValues.putAll(new SecretReader(host.engine(), self.id(), host.progress()).read(toRead));
     }
-    found.forEach(
+    newValues.forEach(
         (name, data) -> values.put(name, new SecretValue(String.valueOf(ids.get(name)), data)));
     return values;
   }

@@ -100,7 +100,7 @@ record SwarmDirectory(Path root, Path backupDir) {
         Directories.sync(each);
       }
       Directories.delete(backupDir);
-      deleteLinkedCopy();
+      deleteHardLinkBackup();
       Directories.move(next, linkDir());
     }
     Directories.delete(next);
@@ -131,10 +131,10 @@ record SwarmDirectory(Path root, Path backupDir) {
         Directories.move(next, backupDir);
       }
     }
-    deleteLinkedCopy();
+    deleteHardLinkBackup();
   }
 
-  void deleteLinkedCopy() throws IOException {
+  void deleteHardLinkBackup() throws IOException {
     Directories.delete(linkDir());
   }
 

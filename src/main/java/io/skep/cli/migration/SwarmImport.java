@@ -34,10 +34,10 @@ import java.util.function.Predicate;
 /** Copies the objects of a Docker Swarm into Skep, by making the API calls of an import plan. */
 record SwarmImport(
     Inventory source,
-    Map<String, String> secrets,
+    Map<String, String> base64Secrets,
     ImportScope scope,
     ApiClient target,
-    Map<String, String> logins) {
+    Map<String, String> registryAuthByImage) {
 
   /** Returns a row for each step of the plan; executes the steps only if {@code apply}. */
   ArrayNode run(boolean apply) {
@@ -47,7 +47,8 @@ record SwarmImport(
   /** Returns a row for each step of the plan, and executes only the selected steps. */
   ArrayNode run(Predicate<ImportStep> selected) {
     ImportPlan plan =
-        new ImportPlan(source, SwarmReader.importTarget(target, source), secrets.keySet(), scope);
+        new ImportPlan(
+            source, SwarmReader.importTarget(target, source), base64Secrets.keySet(), scope);
     ArrayNode rows = PlainJson.MAPPER.createArrayNode();
     for (ImportStep step : plan.steps(findData(plan.dataToLocate()))) {
       ObjectNode row = addRow(rows, step);
@@ -75,12 +76,12 @@ record SwarmImport(
   }
 
   /** Asks which nodes have these volumes and host paths. If that fails, their tasks will wait. */
-  private FoundData findData(List<String> sources) {
-    if (sources.isEmpty()) {
+  private FoundData findData(List<String> volumesAndPaths) {
+    if (volumesAndPaths.isEmpty()) {
       return FoundData.EMPTY;
     }
     try {
-      List<String> batch = sources.stream().limit(InventoryQuery.MAX_ITEMS).toList();
+      List<String> batch = volumesAndPaths.stream().limit(InventoryQuery.MAX_ITEMS).toList();
       return SwarmReader.read(
           target.post(
               "/skep/v1/migration/find-data",
@@ -106,7 +107,7 @@ record SwarmImport(
       case CreateSecret(PayloadSpec spec) when spec.hasDriver() ->
           target.post("/secrets/create", json(spec));
       case CreateSecret(PayloadSpec spec) ->
-          target.post("/secrets/create", json(spec).put("Data", secrets.get(spec.name())));
+          target.post("/secrets/create", json(spec).put("Data", base64Secrets.get(spec.name())));
       case CreateConfig(Inventory.Config config) ->
           target.post("/configs/create", json(config.spec()).put("Data", config.data()));
       case ImportStep.CreateVolume(VolumeSpec spec) ->
@@ -125,7 +126,7 @@ record SwarmImport(
             service.withPayloadIds(
                 (old, name) -> lookUpId("/secrets/", name),
                 (old, name) -> lookUpId("/configs/", name)));
-    String login = logins.get(service.image());
+    String login = registryAuthByImage.get(service.image());
     target
         .send(
             Method.POST,

@@ -250,7 +250,7 @@ final class SwarmReader {
     Map<String, String> engineLabels = new TreeMap<>();
     json.at("/Description/Engine/Labels")
         .forEachEntry((key, value) -> engineLabels.put(key, value.asText()));
-    ConstrainedNode facts =
+    ConstrainedNode properties =
         new ConstrainedNode(
             json.path("ID").asText(),
             json.at("/Description/Hostname").asText(),
@@ -261,14 +261,14 @@ final class SwarmReader {
             Immutable.sortedOrEmpty(read(json.path("Spec"), NodeSpec.class).labels()),
             engineLabels);
     return new Inventory.Node(
-        facts.id(),
-        facts.hostname(),
+        properties.id(),
+        properties.hostname(),
         json.at("/Status/State").asText().equals("down"),
-        facts.labels(),
+        properties.labels(),
         json.at("/Spec/Availability").asText(),
         json.at("/ManagerStatus/Addr").asText(),
-        facts.os(),
-        facts);
+        properties.os(),
+        properties);
   }
 
   static <T extends Record> T read(JsonNode json, Class<T> type) {

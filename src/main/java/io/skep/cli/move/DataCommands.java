@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.Table;
 import io.skep.cli.output.Terminal;
 import io.skep.model.UrlText;
@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
     description =
         "List the local volumes of services, move and restore them, and decide about lost data.",
     subcommands = {
-      DataCommands.Start.class,
-      DataCommands.Listing.class,
+      DataCommands.MoveCommand.class,
+      DataCommands.ListMoves.class,
       DataCommands.Watch.class,
       DataCommands.Cancel.class,
       VolumeList.class,
@@ -61,7 +61,7 @@ public final class DataCommands {
         "Copy a slot's local volumes to another node while its task runs, stop the task, copy the rest, and start it there.",
         "Slots that share the volumes move too. The exit code is 1 if the move is refused or aborted, or a task does not start."
       })
-  static final class Start implements Callable<Integer> {
+  static final class MoveCommand implements Callable<Integer> {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Mixin private final Consent consent = new Consent();
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -84,7 +84,7 @@ public final class DataCommands {
         MoveClient moves = new MoveClient(api, Terminal.textWriter(spec));
         JsonNode plan = moves.plan("slot=" + UrlText.encode(slot), moveOptions);
         boolean refused = !MoveClient.refusedSlots(plan).isEmpty();
-        if (refused || !consent.isConfirmed("Move?", ScriptDefault.ASKS_OR_FAILS)) {
+        if (refused || !consent.isConfirmed("Move?", WhenScripted.ASKS_OR_FAILS)) {
           options.print(spec, plan, _ -> {});
           if (refused) {
             throw new CommandFailed("nothing was changed");
@@ -107,7 +107,7 @@ public final class DataCommands {
   }
 
   @Command(name = "ls", description = "List the moves that are under way, and the last 100.")
-  static final class Listing implements Runnable {
+  static final class ListMoves implements Runnable {
     @Mixin private final ApiClientOptions options = new ApiClientOptions();
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -125,14 +125,14 @@ public final class DataCommands {
         for (int i = 0; i < move.path("parts").size(); i++) {
           JsonNode part = move.path("parts").path(i);
           // A move's parts (groups of volumes) run in turn; "part" is the index of the current one.
-          int vsCurrent = Integer.compare(i, move.path("part").asInt());
+          int orderToCurrent = Integer.compare(i, move.path("part").asInt());
           boolean moved = part.path("moved").asBoolean();
           boolean failed = !move.path("problem").asText().isEmpty();
-          String waitsFor = vsCurrent == 0 ? move.path("waitsFor").asText() : "";
+          String waitsFor = orderToCurrent == 0 ? move.path("waitsFor").asText() : "";
           String state =
-              moved && (vsCurrent < 0 || failed)
+              moved && (orderToCurrent < 0 || failed)
                   ? "moved"
-                  : vsCurrent > 0 && !failed ? "queued" : MoveText.state(move);
+                  : orderToCurrent > 0 && !failed ? "queued" : MoveText.describeState(move);
           table.add(
               move.path("id").asText().replaceFirst("(?<=.{12}).*", ""),
               MoveText.slots(part),

@@ -83,10 +83,10 @@ public final class MoveClient {
   public JsonNode follow(String name) throws InterruptedException {
     JsonNode move = get(name);
     for (int pollsLeft = MAX_START_POLLS;
-        !hasEnded(move) || (!notRunning(move).isEmpty() && pollsLeft-- > 0); ) {
+        !hasEnded(move) || (!slotsNotRunning(move).isEmpty() && pollsLeft-- > 0); ) {
       text.printChanges(move);
       if (hasEnded(move) && pollsLeft < MAX_START_POLLS - 4) { // give the tasks four polls to start
-        notRunning(move).forEach((slot, why) -> text.printOnce(slot, why, slot + ": " + why));
+        slotsNotRunning(move).forEach((slot, why) -> text.printOnce(slot, why, slot + ": " + why));
       }
       Polling.pause();
       move = get(move.path("id").asText());
@@ -105,7 +105,7 @@ public final class MoveClient {
     };
   }
 
-  private static Map<String, String> notRunning(JsonNode move) {
+  private static Map<String, String> slotsNotRunning(JsonNode move) {
     Map<String, String> all = new TreeMap<>();
     move.findValues("notRunning")
         .forEach(slots -> slots.forEachEntry((slot, why) -> all.put(slot, why.asText())));
@@ -131,10 +131,10 @@ public final class MoveClient {
                   : "; the data of " + unmovedSlots + " are still on " + from)
               + (move.path("drain").asBoolean() ? "; " + from + " was not drained" : ""));
     }
-    if (!notRunning(move).isEmpty()) {
+    if (!slotsNotRunning(move).isEmpty()) {
       throw new CommandFailed(
           "the data has moved, but "
-              + String.join(", ", notRunning(move).keySet())
+              + String.join(", ", slotsNotRunning(move).keySet())
               + " does not run yet");
     }
   }

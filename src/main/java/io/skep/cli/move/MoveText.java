@@ -85,7 +85,7 @@ final class MoveText {
                 / Math.max(1, progress.path("total").asLong());
         // Keep the maximum, because each incremental copy pass counts from 0 again.
         long furthest = maxStepByPart.merge(i, isCopying ? step : PROGRESS_STEPS + 1, Math::max);
-        printOnce("part " + i, "step " + furthest, shortSlots(part) + ": " + state(move));
+        printOnce("part " + i, "step " + furthest, shortSlots(part) + ": " + describeState(move));
       }
     }
     String waitsFor = move.path("waitsFor").asText(); // such as "db.1 stops"
@@ -105,7 +105,7 @@ final class MoveText {
     }
   }
 
-  static String state(JsonNode move) {
+  static String describeState(JsonNode move) {
     String to = move.path("parts").path(move.path("part").asInt()).at("/to/name").asText();
     JsonNode progress = move.path("progress");
     String bytes =

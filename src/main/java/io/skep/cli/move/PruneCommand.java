@@ -50,7 +50,7 @@ final class PruneCommand implements Runnable {
       }
       if (toRemove.isEmpty()) {
         options.print(spec, plan, out -> out.println("There is no old copy that can be removed."));
-      } else if (consent.isConfirmed("Delete for good?", Consent.ScriptDefault.ASKS_OR_FAILS)) {
+      } else if (consent.isConfirmed("Delete for good?", Consent.WhenScripted.ASKS_OR_FAILS)) {
         JsonNode result = api.post(PATH, body);
         options.print(
             spec,

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
 import io.skep.model.json.PlainJson;
@@ -51,7 +51,7 @@ final class RepairCommands {
         if (plan.path("effects").isEmpty()) {
           options.print(
               spec, plan, out -> out.println(PlainText.line(service + " has no loss to accept.")));
-        } else if (consent.isConfirmed(question, ScriptDefault.ASKS_OR_FAILS)) {
+        } else if (consent.isConfirmed(question, WhenScripted.ASKS_OR_FAILS)) {
           options.print(
               spec,
               api.post(path, body),

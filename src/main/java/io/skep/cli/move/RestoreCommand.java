@@ -13,7 +13,7 @@ import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.client.ResumeHint;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.display.PlainText;
@@ -89,7 +89,7 @@ final class RestoreCommand implements Callable<Integer> {
     String service = numbered.matches() ? numbered.group(1) : slot;
     String path = "/skep/v1/services/" + UrlText.encode(service) + "/data/restore";
     String query = "?slot=" + (numbered.matches() ? numbered.group(2) : "") + "&to=";
-    PrintWriter text = consent.previewWriter();
+    PrintWriter out = consent.previewWriter();
     try (ApiClient api = options.connect()) {
       api.require(Feature.VOLUME_BACKUPS);
       JsonNode plan = api.get(path + query + UrlText.encode(to));
@@ -102,27 +102,27 @@ final class RestoreCommand implements Callable<Integer> {
               && (to.isEmpty() || plan.at("/run/node").equals(plan.path("node")));
       if (resumes) {
         plan = api.get(path + query + plan.at("/run/node").asText());
-        text.println("An earlier restore is not finished, and this one goes on with it.");
+        out.println("An earlier restore is not finished, and this one goes on with it.");
       }
-      plan.path("effects").forEach(effect -> text.println(effect.asText()));
-      text.println(describeBackup(plan));
+      plan.path("effects").forEach(effect -> out.println(effect.asText()));
+      out.println(describeBackup(plan));
       // Without a terminal to ask on, this fails unless --yes is given.
-      if (!consent.isConfirmed("Restore?", ScriptDefault.ASKS_OR_FAILS)) {
+      if (!consent.isConfirmed("Restore?", WhenScripted.ASKS_OR_FAILS)) {
         options.print(spec, plan, _ -> {});
         return 0;
       }
-      Target target = new Target(service, path, path + query, plan);
+      ConfirmedRestore restore = new ConfirmedRestore(service, path, path + query, plan);
       try {
         if (resumes) {
-          return finish(api, target, runId);
+          return finish(api, restore, runId);
         }
       } catch (CommandFailed failure) {
         if (failure.status() != HTTP_CONFLICT) {
           throw failure;
         }
-        text.println("It cannot be finished, and begins again: " + failure.getMessage());
+        out.println("It cannot be finished, and begins again: " + failure.getMessage());
       }
-      return finish(api, target, start(api, plan, command));
+      return finish(api, restore, start(api, plan, command));
     }
   }
 
@@ -143,30 +143,35 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   /** The API paths to commit a restore and to fetch its plan, and the plan that was confirmed. */
-  private record Target(String service, String path, String planPath, JsonNode plan) {}
+  private record ConfirmedRestore(String service, String path, String planPath, JsonNode plan) {}
 
   /** Waits for the task that fills the new volumes, and switches the slot over to them. */
-  private int finish(ApiClient api, Target target, String runId) throws InterruptedException {
-    String slotName = target.plan().path("slot").asText();
+  private int finish(ApiClient api, ConfirmedRestore restore, String runId)
+      throws InterruptedException {
+    String slotName = restore.plan().path("slot").asText();
     consent.previewWriter().println("Restoring the volumes of " + slotName);
     consent.previewWriter().flush();
     try (ResumeHint _ = new ResumeHint(consent.previewWriter())) {
       awaitFilled(api, runId, slotName);
     }
     // "setsDataAside": the slot has reachable data. Keep data that appeared after the confirmation.
-    if (!target.plan().path("setsDataAside").asBoolean()
-        && Polling.get(api, target.planPath()).path("setsDataAside").asBoolean()) {
+    if (!restore.plan().path("setsDataAside").asBoolean()
+        && Polling.get(api, restore.planPath()).path("setsDataAside").asBoolean()) {
       throw new CommandFailed(
           slotName
               + " has its own data again, which are newer, and keeps them; to use the backup"
               + " all the same, run this command again");
     }
-    Set<String> previousTaskIds = runningIds(activeSlotTasks(api, target.service(), slotName));
+    Set<String> previousTaskIds = runningIds(activeSlotTasks(api, restore.service(), slotName));
     JsonNode result =
-        api.post(target.path(), PlainJson.MAPPER.createObjectNode().put("run", runId));
+        api.post(restore.path(), PlainJson.MAPPER.createObjectNode().put("run", runId));
     String outcome =
         awaitStart(
-            api, target.service(), slotName, previousTaskIds, target.plan().path("node").asText());
+            api,
+            restore.service(),
+            slotName,
+            previousTaskIds,
+            restore.plan().path("node").asText());
     options.print(spec, result, out -> out.println(outcome));
     return 0;
   }

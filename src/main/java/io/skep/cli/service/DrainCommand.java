@@ -7,7 +7,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.Polling;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.move.MoveClient;
 import io.skep.cli.move.MoveOptions;
 import io.skep.model.Default;
@@ -119,11 +119,11 @@ public final class DrainCommand implements Callable<Integer> {
       return;
     }
     while (!detach && progress.path("state").asText().equals("draining")) {
-      text.printChanges(progress);
+      text.printChangedTasks(progress);
       Polling.pause();
       progress = progress(api, id);
     }
-    text.printChanges(progress);
+    text.printChangedTasks(progress);
     options.print(spec, ((ObjectNode) progress).setAll(extras), _ -> {});
     if (!detach) {
       requireSuccess(progress);
@@ -149,10 +149,11 @@ public final class DrainCommand implements Callable<Integer> {
 
   private boolean isConfirmed(ApiClient api, JsonNode plan, @Nullable JsonNode movePlan) {
     // A script needs --yes to move data, and to cause an outage if the swarm has that default.
-    ScriptDefault scriptMode =
-        movePlan != null || (!detach && causesOutage(plan) && api.hasDefault(Default.DRAIN_CONSENT))
-            ? ScriptDefault.ASKS_OR_FAILS
-            : ScriptDefault.ACTS;
+    WhenScripted scriptMode =
+        movePlan != null
+                || (!detach && causesOutage(plan) && api.hasAdoptedDefault(Default.DRAIN_CONSENT))
+            ? WhenScripted.ASKS_OR_FAILS
+            : WhenScripted.ACTS;
     DrainText text = text(!options.json || consent.needsPreview(scriptMode));
     if (movePlan != null) {
       text.printPlanAfterMove(plan, movePlan);
@@ -162,7 +163,7 @@ public final class DrainCommand implements Callable<Integer> {
     JsonNode current = api.get("/nodes/" + plan.path("node").asText());
     if (current.at("/Spec/Availability").asText().equals("drain")) {
       return (deadline == null && !consent.dryRun)
-          || consent.isConfirmed("Change the deadline?", ScriptDefault.ACTS);
+          || consent.isConfirmed("Change the deadline?", WhenScripted.ACTS);
     }
     if (!leaveData) {
       requireNoDataLeft(plan);
@@ -194,7 +195,7 @@ public final class DrainCommand implements Callable<Integer> {
     ObjectNode newSpec = current.path("Spec").deepCopy();
     newSpec.put("Availability", "drain");
     if (deadline != null) {
-      newSpec.withObjectProperty("Labels").put(DrainDeadline.ONCE_LABEL, deadline);
+      newSpec.withObjectProperty("Labels").put(DrainDeadline.THIS_DRAIN_LABEL, deadline);
     }
     if (!newSpec.equals(current.path("Spec"))) {
       api.post(

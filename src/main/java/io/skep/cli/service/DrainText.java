@@ -76,7 +76,7 @@ final class DrainText {
     out.flush();
   }
 
-  void printChanges(JsonNode progress) {
+  void printChangedTasks(JsonNode progress) {
     for (JsonNode task : progress.path("tasks")) {
       String reason = TimeText.localizeTimes(task.path("reason").asText());
       String phase = task.path("phase").asText();

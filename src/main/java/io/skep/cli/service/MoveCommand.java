@@ -72,7 +72,7 @@ public final class MoveCommand implements Callable<Integer> {
             .put("dataPathAddress", dataPath);
     managers.forEach(body.putArray("managers")::add);
     String requestBody = body.toString();
-    try (ApiClient apiClient = apiClientOptions.onlyFirstHost().connect();
+    try (ApiClient apiClient = apiClientOptions.withoutFailover().connect();
         Response response = apiClient.send(Request.Method.POST, "/skep/v1/address", requestBody)) {
       JsonNode result = PlainJson.MAPPER.readTree(response.getBody());
       PrintWriter out = spec.commandLine().getOut();

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.ApprovalNote;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -56,13 +56,13 @@ public final class PromoteCommand implements Runnable {
     String path =
         "/skep/v1/" + object + "/promote" + (revision == null ? "" : "?revision=" + revision);
     try (ApiClient api = options.streamingClient()) {
-      if (consent.needsPreview(ScriptDefault.ACTS)) { // a script is not asked
+      if (consent.needsPreview(WhenScripted.ACTS)) { // a script is not asked
         JsonNode plan =
             api.post(
                 path + (revision == null ? "?" : "&") + "dryRun=true",
                 PlainJson.MAPPER.createObjectNode());
         print(consent.previewWriter(), plan, "would replace the old tasks");
-        if (!consent.isConfirmed("Promote?", ScriptDefault.ACTS)) {
+        if (!consent.isConfirmed("Promote?", WhenScripted.ACTS)) {
           options.print(spec, plan, _ -> {});
           return;
         }

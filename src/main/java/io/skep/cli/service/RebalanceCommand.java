@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.ApprovalNote;
 import io.skep.cli.output.Table;
 import io.skep.model.json.PlainJson;
@@ -41,11 +41,11 @@ public final class RebalanceCommand implements Runnable {
   public void run() {
     JsonNode body = PlainJson.MAPPER.createObjectNode().putPOJO("services", services);
     try (ApiClient api = options.streamingClient()) {
-      if (!plan && consent.needsPreview(ScriptDefault.ACTS)) {
+      if (!plan && consent.needsPreview(WhenScripted.ACTS)) {
         JsonNode moves = api.post("/skep/v1/rebalance?dryRun=true", body);
         print(consent.previewWriter(), moves);
         if (moves.path("moves").isEmpty()
-            || !consent.isConfirmed("Move these tasks?", ScriptDefault.ACTS)) {
+            || !consent.isConfirmed("Move these tasks?", WhenScripted.ACTS)) {
           options.print(spec, moves, _ -> {});
           return;
         }

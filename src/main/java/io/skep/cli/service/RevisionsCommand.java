@@ -72,7 +72,7 @@ public final class RevisionsCommand implements Callable<Integer> {
         printTable(pages, out);
       }
       out.flush();
-      apiClient.printSameNameHint(service, spec.commandLine().getErr());
+      apiClient.printReusedNameHint(service, spec.commandLine().getErr());
       return 0;
     }
   }
@@ -135,8 +135,8 @@ public final class RevisionsCommand implements Callable<Integer> {
     }
     String state = revision.at("/updateStatus/State").asText("-");
     // The rollback itself is the next revision, so for this revision it marks the end.
-    boolean ended = !revision.has("sameAs") && state.equals("rollback_started");
-    return ended ? "rolled back" : state.replace('_', ' ');
+    boolean wasRolledBack = !revision.has("sameAs") && state.equals("rollback_started");
+    return wasRolledBack ? "rolled back" : state.replace('_', ' ');
   }
 
   /** The name within a principal: {@code root} for {@code user:root(0)@ID}. */

@@ -9,7 +9,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.KnownServices;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.output.RevealOption;
 import io.skep.model.UrlText;
 import io.skep.model.json.PlainJson;
@@ -57,12 +57,12 @@ public final class RollbackCommand implements Callable<Integer> {
               ? lastChange(new RevisionPages(apiClient, service, new RevealOption())) - 1
               : revision;
       // ACTS: in a script, the command runs without asking.
-      if (consent.needsPreview(ScriptDefault.ACTS)) {
+      if (consent.needsPreview(WhenScripted.ACTS)) {
         JsonNode plan =
             apiClient.call(
                 Request.Method.POST, path + "/rollback?dryRun=true&revision=" + target, "");
         PlanText.print(consent.previewWriter(), plan);
-        if (!consent.isConfirmed("Roll back to revision " + target + "?", ScriptDefault.ACTS)) {
+        if (!consent.isConfirmed("Roll back to revision " + target + "?", WhenScripted.ACTS)) {
           apiClientOptions.print(spec, plan, _ -> {});
           return 0;
         }

@@ -62,7 +62,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
   @Option(
       names = "--commands",
       description = "only the commands of users, without their consequences")
-  boolean commands;
+  boolean commandsOnly;
 
   @Option(
       names = "--after",
@@ -87,7 +87,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "a file with the signing secret: whsec_ followed by base64 (default: a new secret)")
-  @Nullable Path secret;
+  @Nullable Path secretFile;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -111,12 +111,12 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
 
   private ObjectNode body() {
     ObjectNode body = PlainJson.MAPPER.createObjectNode().put("name", name);
-    put(body, "service", service);
-    put(body, "principal", principal);
+    putIfSet(body, "service", service);
+    putIfSet(body, "principal", principal);
     if (!types.isEmpty()) {
       types.forEach(body.putArray("types")::add);
     }
-    if (commands) {
+    if (commandsOnly) {
       body.put("commands", true);
     }
     if (after != null) {
@@ -128,7 +128,7 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
       }
     }
     if (webhook == null) {
-      if (retry != null || secret != null) {
+      if (retry != null || secretFile != null) {
         throw new CommandFailed("--retry and --secret-file need --webhook");
       }
       return body;
@@ -137,17 +137,17 @@ final class SubscriptionCreateCommand implements Callable<Integer> {
     if (retry != null) {
       target.put("retrySeconds", Lifetime.parse("retry", retry).toSeconds());
     }
-    put(target, "secret", secret == null ? null : read(secret));
+    putIfSet(target, "secret", secretFile == null ? null : readSecret(secretFile));
     return body;
   }
 
-  private static void put(ObjectNode json, String field, @Nullable String value) {
+  private static void putIfSet(ObjectNode json, String field, @Nullable String value) {
     if (value != null) {
       json.put(field, value);
     }
   }
 
-  private static String read(Path file) {
+  private static String readSecret(Path file) {
     try {
       String secret = TextFile.trimmed(TextFile.read(file));
       if (secret.isEmpty()) {

@@ -6,7 +6,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.consent.Consent;
-import io.skep.cli.consent.Consent.ScriptDefault;
+import io.skep.cli.consent.Consent.WhenScripted;
 import io.skep.cli.hosts.MaintenanceOptions;
 import io.skep.cli.hosts.NodeUpgrades;
 import io.skep.cli.hosts.PackageOptions;
@@ -75,7 +75,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       if (step.equals("defaults")) {
         return adoptDefaults(api);
       }
-      if (step.equals("finish") && consent.needsPreview(ScriptDefault.ACTS)) { // not in scripts
+      if (step.equals("finish") && consent.needsPreview(WhenScripted.ACTS)) { // not in scripts
         print(api.get("/skep/v1/upgrade"), consent.previewWriter());
         if (!consent.confirm("turn the new features on, after which no node can be downgraded")) {
           return 0;
@@ -114,7 +114,7 @@ public final class UpgradeCommand implements Callable<Integer> {
       options.print(
           spec, plan, out -> out.println("This would " + action + ". Nothing was changed."));
     } else if (plan.path("from").asText().equals(to)
-        || consent.confirm(action, ScriptDefault.ASKS_OR_FAILS)) {
+        || consent.confirm(action, WhenScripted.ASKS_OR_FAILS)) {
       options.print(
           spec,
           api.call(Request.Method.POST, path, ""),

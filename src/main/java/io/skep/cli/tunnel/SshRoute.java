@@ -23,9 +23,9 @@ final class SshRoute {
 
   /**
    * A daemon that has responded to a ping with this status line and headers ({@code head}). The ssh
-   * process that found it ({@code login}) holds the connection that later sessions share.
+   * process that found it ({@code loginProcess}) holds the connection that later sessions share.
    */
-  record FoundDaemon(SshProcess login, String head) {
+  record FoundDaemon(SshProcess loginProcess, String head) {
     String header(String name) {
       return head.lines()
           .filter(line -> line.regionMatches(true, 0, name + ":", 0, name.length() + 1))
@@ -50,13 +50,13 @@ final class SshRoute {
     return ssh;
   }
 
-  /** Opens another connection to the daemon that {@link #find} found. */
+  /** Opens another connection to the daemon that {@link #findDaemon} found. */
   SshProcess dial() throws IOException {
     return ssh.session(resolved.dialCommand());
   }
 
   /** Logs in and finds the daemon. After one success, no other socket is tried again. */
-  FoundDaemon find() throws IOException {
+  FoundDaemon findDaemon() throws IOException {
     SshProcess first = ssh.login(resolved.dialCommand());
     String head = ping(first);
     if (isSkep(head) || (skepSocket.isEmpty() && isHttp(head))) {

@@ -67,9 +67,10 @@ public final class SshTunnel implements AutoCloseable {
     Duration timeout =
         fallbacks.hosts().isEmpty() ? SshProcesses.CONNECT_TIMEOUT : FAILOVER_CONNECT_TIMEOUT;
     for (SshAddress host : Stream.concat(Stream.of(address), fallbacks.hosts().stream()).toList()) {
-      Path control = tempDir.resolve("c" + routes.size());
+      Path controlSocket = tempDir.resolve("c" + routes.size());
       routes.add(
-          new SshRoute(host, skepSocket, new SshProcesses(host, environment, control, timeout)));
+          new SshRoute(
+              host, skepSocket, new SshProcesses(host, environment, controlSocket, timeout)));
     }
     this.route = routes.getFirst();
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -96,7 +97,8 @@ public final class SshTunnel implements AutoCloseable {
       throw failure;
     }
     try {
-      loginProcess = fallbacks.swarm().isEmpty() ? route.find().login() : findManager();
+      loginProcess =
+          fallbacks.swarm().isEmpty() ? route.findDaemon().loginProcess() : findManager();
     } catch (IOException e) {
       failure = e;
       failedAtNanos = System.nanoTime();
@@ -113,7 +115,7 @@ public final class SshTunnel implements AutoCloseable {
     SshRoute lastResort = null;
     for (SshRoute next : Stream.concat(Stream.of(route), routes.stream()).distinct().toList()) {
       try {
-        SshRoute.FoundDaemon found = next.find();
+        SshRoute.FoundDaemon found = next.findDaemon();
         String swarm = found.header(SwarmHeader.NAME);
         boolean isOtherSwarm = !swarm.isEmpty() && !swarm.equals(fallbacks.swarm());
         if (!isOtherSwarm && found.header("Swarm").equals("active/manager")) {
@@ -121,15 +123,15 @@ public final class SshTunnel implements AutoCloseable {
             fallbacks.onFailover().accept(problems.getFirst() + "; using " + next.name());
           }
           route = next;
-          return found.login();
+          return found.loginProcess();
         }
         problems.add(
             next.name()
                 + (isOtherSwarm
                     ? " belongs to another swarm than this context"
                     : " is no manager at present (" + found.header("Swarm") + ")"));
-        SshRoute.closeInput(found.login());
-        var _ = found.login().exitCode(); // waits for ssh to exit
+        SshRoute.closeInput(found.loginProcess());
+        var _ = found.loginProcess().exitCode(); // waits for ssh to exit
         lastResort = lastResort == null && !isOtherSwarm ? next : lastResort;
       } catch (IOException e) {
         problems.add(next.name() + " does not answer: " + e.getMessage());
@@ -139,7 +141,7 @@ public final class SshTunnel implements AutoCloseable {
       throw new IOException(String.join("; ", problems));
     }
     route = lastResort;
-    return route.find().login();
+    return route.findDaemon().loginProcess();
   }
 
   /** Returns ssh's error output if the connection has ended. */

@@ -57,14 +57,14 @@ public final class WhatIfCommand implements Callable<Integer> {
       paramLabel = "NODE",
       split = ",",
       description = "leave out these nodes, by name or ID")
-  List<String> without = List.of();
+  List<String> removedNodes = List.of();
 
   @Option(
       names = "--add-nodes",
       paramLabel = "SIZE",
       split = ",",
       description = "add nodes; 3:4cpu:8g adds three with 4 CPUs and 8 GiB each")
-  List<String> added = List.of();
+  List<String> addedSizes = List.of();
 
   @Option(
       names = "--spec",
@@ -95,14 +95,15 @@ public final class WhatIfCommand implements Callable<Integer> {
     if (to != null) {
       request.put("to", PastMoment.endOf(to, clock));
     }
-    without.forEach(request.putArray("withoutNodes")::add);
+    removedNodes.forEach(request.putArray("withoutNodes")::add);
     ArrayNode nodes = request.putArray("addNodes");
-    for (String size : added) {
+    for (String size : addedSizes) {
       nodes.add(PlainJson.MAPPER.<JsonNode>valueToTree(NodeSize.parse(size)));
     }
-    ObjectNode all = request.putObject("specs");
+    ObjectNode specsJson = request.putObject("specs");
     specs.forEach(
-        (service, file) -> all.set(service, SpecFile.read(file, spec.commandLine().getErr())));
+        (service, file) ->
+            specsJson.set(service, SpecFile.read(file, spec.commandLine().getErr())));
     return request;
   }
 

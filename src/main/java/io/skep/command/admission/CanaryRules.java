@@ -37,31 +37,31 @@ public final class CanaryRules {
 
   static Optional<Rejection> check(
       SwarmView view, ServiceId id, ServiceCommand command, ServiceSpec next) {
-    Service before = view.service(id).map(Versioned::value).orElse(null);
+    Service current = view.service(id).map(Versioned::value).orElse(null);
     boolean setsUserSpec = command instanceof CreateService || command instanceof UpdateService;
     if (!setsUserSpec || CanaryPolicy.of(next).isEmpty()) {
       return Optional.empty();
     }
     if (view.cluster() != null && !view.supports(Feature.CANARIES)) {
-      return before != null && CanaryPolicy.of(before.spec()).isPresent()
+      return current != null && CanaryPolicy.of(current.spec()).isPresent()
           ? Optional.empty()
           : Optional.of(SpecFault.malformed(Feature.CANARIES.unsupportedRejection().message()));
     }
-    CanaryStep step = before == null ? null : CanaryStep.of(before, next);
-    if (before == null) {
+    CanaryStep step = current == null ? null : CanaryStep.of(current, next);
+    if (current == null) {
       return checkVolumeSharing(view, next, next);
     }
     if (step == null || step == CanaryStep.END) { // the update starts no canaries
       return Optional.empty();
     }
-    return findRemovedEndpoint(view, before.withoutCanaries().spec(), next)
+    return findRemovedEndpoint(view, current.withoutCanaries().spec(), next)
         .<Rejection>map(
             removed ->
                 SpecFault.malformed(
                     ("canaries cannot try a change of %s, as the old tasks would lose it at once"
                             + " (expected: %s=0 for this update)")
                         .formatted(removed, CanaryPolicy.LABEL)))
-        .or(() -> checkVolumeSharing(view, before.withoutCanaries().spec(), next));
+        .or(() -> checkVolumeSharing(view, current.withoutCanaries().spec(), next));
   }
 
   /**

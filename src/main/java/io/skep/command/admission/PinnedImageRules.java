@@ -34,7 +34,7 @@ final class PinnedImageRules {
         .filter(
             each ->
                 DeviceRules.startableSpecs(view, each.getKey(), each.getValue().value())
-                    .anyMatch(task -> PinnedImage.in(task).isPresent()))
+                    .anyMatch(task -> PinnedImage.ofTask(task).isPresent()))
         .map(each -> each.getValue().value().name())
         .sorted()
         .findFirst()

@@ -67,7 +67,7 @@ public final class ServiceRules {
   /** Returns the rule for a service that rolls back after a failed update. */
   public static AdmissionRule forAutoRollback(SwarmView view, ServiceId id) {
     Service before = view.service(id).map(Versioned::value).orElse(null);
-    return of(view, id, before, fallbackSpec(before), false);
+    return of(view, id, before, autoRollbackSpec(before), false);
   }
 
   private static AdmissionRule of(
@@ -121,14 +121,14 @@ public final class ServiceRules {
 
   private static @Nullable ServiceSpec nextSpec(@Nullable Service before, ServiceCommand command) {
     return switch (command) {
-      case CreateService create -> AutomatedSpecs.clampReplicas(create.spec());
+      case CreateService create -> AutomatedSpecs.clampToAutoscaling(create.spec());
       case UpdateService update ->
           before == null ? update.spec() : AutomatedSpecs.afterUpdate(before, update);
-      case ChangeAutomatically change -> AutomatedSpecs.clampReplicas(change.spec());
+      case ChangeAutomatically change -> AutomatedSpecs.clampToAutoscaling(change.spec());
       // a user's rollback to any revision
       case RollBackToRevision revert -> restoredSpec(before, revert.spec());
       case RollBackService back -> previousSpec(before); // a user's rollback to the previous spec
-      case RollBackFailedUpdate back -> fallbackSpec(before); // the rollback of a failed update
+      case RollBackFailedUpdate back -> autoRollbackSpec(before); // the rollback of a failed update
       case InOldFormat plain -> nextSpec(before, plain.command());
       case WithAddresses addressed -> nextSpec(before, addressed.command());
       case SetUpdateStatus set -> null;
@@ -137,7 +137,7 @@ public final class ServiceRules {
     };
   }
 
-  private static @Nullable ServiceSpec fallbackSpec(@Nullable Service before) {
+  private static @Nullable ServiceSpec autoRollbackSpec(@Nullable Service before) {
     return before == null ? null : AutomatedSpecs.rollbackTarget(before);
   }
 

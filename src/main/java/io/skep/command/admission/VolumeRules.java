@@ -102,7 +102,7 @@ public final class VolumeRules {
             .orElse(null);
     if (sameName != null) {
       return Optional.of(
-          SpecFault.withoutCode(
+          SpecFault.withoutGrpcCode(
               "name conflicts with an existing object"
                   + (sameName.stage() == Volume.Stage.DELETING
                       ? ": its driver has not deleted that volume yet"

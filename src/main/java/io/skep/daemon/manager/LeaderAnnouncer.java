@@ -71,14 +71,14 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
   @Override
   public void onLeadership(ActorRef<DispatcherMessage> dispatcher) {
     gossip.becomeSeed();
-    sessions.tell(new SessionServer.Lead(dispatcher));
+    sessions.tell(new SessionServer.BecomeLeader(dispatcher));
     connections.tell(new AgentLink.Lead(dispatcher));
     announce();
   }
 
   @Override
   public void onLeadershipLost() {
-    sessions.tell(new SessionServer.Follow());
+    sessions.tell(new SessionServer.BecomeFollower());
     connections.tell(new AgentLink.Follow());
     gossip.onLeaderLost();
     clearWrongClocks();
@@ -87,13 +87,13 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
 
   private synchronized void clearWrongClocks() {
     clocks.clear(); // The next leader sends its own list.
-    connections.clocks(List.of());
+    connections.setWrongClocks(List.of());
   }
 
   @Override
   public synchronized void broadcastClockSkew(List<Frame.Clock> wrong) {
     sessions.tell(new SessionServer.Clocks(new Frame.Clocks(wrong)));
-    connections.clocks(wrong);
+    connections.setWrongClocks(wrong);
   }
 
   private synchronized void announce() {
@@ -106,7 +106,8 @@ final class LeaderAnnouncer implements Agents, AutoCloseable {
     String fingerprint = system.isActiveLeader() ? PolicyFingerprint.of(system.view()) : "";
     if (!fingerprint.equals(policyFingerprint)) {
       policyFingerprint = fingerprint;
-      connections.policy(fingerprint.isEmpty() ? null : fingerprint); // For certificate renewal.
+      connections.announcePolicy(
+          fingerprint.isEmpty() ? null : fingerprint); // For certificate renewal.
     }
   }
 

@@ -33,7 +33,7 @@ record ManagerHistory(
                 OutputSettings.of(context.settings().all().getConfig("skep")),
                 context.clock()),
             // The vault key encrypts secret values.
-            new OutputFiles(context.swarmDirectory(), context.keys().vaultCipher()));
+            new OutputFiles(context.swarmDirectory(), context.keys().secretCipher()));
     leader.failedTaskOutput.complete(output);
     EventTree tree = ManagerFiles.openEventTree(context, journal);
     leader.merkleTree.complete(tree);

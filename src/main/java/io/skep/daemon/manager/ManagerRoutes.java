@@ -50,7 +50,7 @@ record ManagerRoutes(
             leaderRoute::leader,
             () -> leaderRoute.staleReason().isEmpty() && system.hasCurrentManagerList(),
             new CertificateIssuer(
-                context.keys().vaultCipher(),
+                context.keys().secretCipher(),
                 ExternalCaClients.of(context.credentials()),
                 context.clock()),
             context.clock(),

@@ -60,9 +60,9 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
   private final SwarmJournal journal;
   private final Managers managers;
   private final LiveView view;
-  private final ViewFeed events;
+  private final ViewFeed viewFeed;
   private final LeaderCommands commands = new LeaderCommands();
-  private final EventLog.Subscription feed;
+  private final EventLog.Subscription feedSubscription;
   private final ActorRef<Leader.Message> leader;
   private final Leadership.Subscription leadership;
   private final Elections elections = new Elections(Instant.now());
@@ -80,19 +80,23 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
       SwarmJournal journal,
       ViewArchive archive,
       Consumer<List<LoggedEvent>> eventListener,
-      Function<LiveView, TermActors.Dependencies> factory) {
+      Function<LiveView, TermActors.Dependencies> termDependencies) {
     this.swarmName = swarmName;
     this.journal = journal;
     this.managers = journal.managers();
     this.view = new LiveView(archive);
-    this.events = new ViewFeed(journal.log(), eventListener, view, elections);
-    this.feed = journal.log().subscribe(view.current().index(), events);
+    this.viewFeed = new ViewFeed(journal.log(), eventListener, view, elections);
+    this.feedSubscription = journal.log().subscribe(view.current().index(), viewFeed);
     this.leader =
         actors.systemActorOf(
             Leader.create(
                 term ->
                     TermActors.create(
-                        factory.apply(view), view, term, commands, running -> duties = running),
+                        termDependencies.apply(view),
+                        view,
+                        term,
+                        commands,
+                        running -> duties = running),
                 commands,
                 this::whenWritesApplied),
             "leader",
@@ -108,7 +112,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
 
   /** Why this manager's view has stopped following the log; empty if it has not. */
   public Optional<String> viewFailure() {
-    return events.failure();
+    return viewFeed.failure();
   }
 
   /**
@@ -152,7 +156,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     @Override
     public void ready(long term) {
       LOG.info("leads {} in term {}", swarmName, term);
-      leader.tell(new Leader.Lead(term));
+      leader.tell(new Leader.BecameLeader(term));
       long unapplied = unappliedEvents();
       lagging
           .chooseSuccessor(unapplied, managers.successors())
@@ -315,7 +319,7 @@ public final class ManagerSystem implements LocalManager, LeaderRoute.Journal, A
     CompletableFuture<Void> ended = new CompletableFuture<>();
     leader.tell(new Leader.Shutdown(ended));
     ended.completeOnTimeout(null, ACTORS_STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
-    feed.close();
+    feedSubscription.close();
     view.close();
   }
 }

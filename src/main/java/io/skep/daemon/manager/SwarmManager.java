@@ -75,7 +75,7 @@ public final class SwarmManager implements AutoCloseable {
   private final ManagerSystem system; // the journal, the view and the actors
   private final ControlRoutes routes;
   private final ControlServer server;
-  private final ActiveSwarm active;
+  private final ActiveSwarm activeSwarm;
   private final ManagerHistory history; // events, their Merkle tree, failed tasks' output
   private final Webhooks.Context webhooks;
   private final LeaderRoute leaderRoute; // sends API requests to the leader
@@ -163,7 +163,7 @@ public final class SwarmManager implements AutoCloseable {
             index -> StateDigestRoutes.ofLeader(context.client(), leaderRoute::leader, index));
     checkpoints.setListener(replayCheck);
     nodeAuthorizer.setView(system.view(), system::isActiveLeader);
-    this.active =
+    this.activeSwarm =
         new ActiveSwarm(
             system.view(),
             system.commands(),
@@ -204,7 +204,7 @@ public final class SwarmManager implements AutoCloseable {
         history.tree().error(),
         replayStatus().difference(),
         system.elections(),
-        active.limits(),
+        activeSwarm.limits(),
         system.duties(),
         history.growth()::measure);
   }
@@ -250,7 +250,7 @@ public final class SwarmManager implements AutoCloseable {
     }
   }
 
-  public CompletionStage<Void> whenRemoved() {
+  public CompletionStage<Void> whenRemovedFromRaft() {
     return system.raftGroup().removed();
   }
 
@@ -268,7 +268,7 @@ public final class SwarmManager implements AutoCloseable {
   }
 
   public ActiveSwarm activeSwarm() {
-    return active;
+    return activeSwarm;
   }
 
   public EventHistory history() {

@@ -202,7 +202,7 @@ public final class EngineTunnels {
         pending.remove(
             new Wanted(
                 request.identity().node(),
-                request.parameter("id"),
+                request.pathParameter("id"),
                 context.state().controlAddress()));
     if (connection == null) {
       throw new ControlException(404, "no such tunnel was asked of this node");

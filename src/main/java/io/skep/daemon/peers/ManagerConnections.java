@@ -70,7 +70,7 @@ public final class ManagerConnections {
   private volatile List<String> managers;
   private volatile boolean removed;
   private volatile String failure = "";
-  private volatile List<Frame.Clock> clocks = List.of(); // those the leader reports as wrong
+  private volatile List<Frame.Clock> skewedClocks = List.of(); // those the leader reports as wrong
   private volatile Frame.Managers lastReceived = new Frame.Managers(0, null, null, List.of());
 
   /** The session starts in {@link #start}. {@code saveManagers} stores changed addresses. */
@@ -114,10 +114,10 @@ public final class ManagerConnections {
   }
 
   private RenewalClient renewalClient() {
-    RenewalClient leader = new ManagerRenewalClient(context.client(), this::addresses);
+    RenewalClient viaLeader = new ManagerRenewalClient(context.client(), this::addresses);
     return context.state().isManager()
-        ? new SelfRenewalClient(leader, issuer, context.credentials(), context.clock())
-        : leader;
+        ? new SelfRenewalClient(viaLeader, issuer, context.credentials(), context.clock())
+        : viaLeader;
   }
 
   /** Sets the issuer that signs this manager's certificate when the leader cannot. */
@@ -193,12 +193,12 @@ public final class ManagerConnections {
     return defaults.format();
   }
 
-  public void clocks(List<Frame.Clock> wrongClocks) {
-    clocks = wrongClocks;
+  public void setWrongClocks(List<Frame.Clock> wrongClocks) {
+    skewedClocks = wrongClocks;
   }
 
-  public List<Frame.Clock> clocks() {
-    return clocks;
+  public List<Frame.Clock> skewedClocks() {
+    return skewedClocks;
   }
 
   /** An error message if this node cannot reach the managers or was removed; otherwise empty. */
@@ -225,7 +225,7 @@ public final class ManagerConnections {
 
   /** Also mentions removal if the error could mean that a manager rejects this node. */
   static String advice(String reason) {
-    return reason.contains("certificate") || reason.contains(ManagerCalls.HUNG_UP)
+    return reason.contains("certificate") || reason.contains(ManagerCalls.NO_ANSWER_MESSAGE)
         ? UNREACHABLE_ADVICE + MAYBE_REMOVED_ADVICE
         : UNREACHABLE_ADVICE;
   }
@@ -242,7 +242,7 @@ public final class ManagerConnections {
    * Passes the fingerprint of the swarm's certificate settings to the renewer; null when this
    * manager stops leading. Other nodes get it over their sessions; the leader's agent has none.
    */
-  public void policy(@Nullable String fingerprint) {
+  public void announcePolicy(@Nullable String fingerprint) {
     renewal.tell(new CertificateRenewer.PolicyAnnounced(fingerprint));
   }
 
@@ -296,7 +296,7 @@ public final class ManagerConnections {
 
     @Override
     public void onSkewedClocks(List<Frame.Clock> wrongClocks) {
-      clocks = wrongClocks;
+      skewedClocks = wrongClocks;
     }
 
     @Override
@@ -332,9 +332,9 @@ public final class ManagerConnections {
     public void onDisconnected() {
       gossip.onLeaderLost();
       renewal.tell(new CertificateRenewer.PolicyAnnounced(null));
-      clocks = List.of();
+      skewedClocks = List.of();
       if (!sessionAccepted) {
-        onUnreachable(ManagerCalls.HUNG_UP);
+        onUnreachable(ManagerCalls.NO_ANSWER_MESSAGE);
       }
       sessionAccepted = false;
     }

@@ -162,12 +162,12 @@ public final class SettingValues {
     findings.add(Finding.warning(config.getValue(key), describe(key) + message));
   }
 
-  private void resetToDefault(String key, String message, String fallback) {
-    replace(key, message, fallback, defaults.getValue(key));
+  private void resetToDefault(String key, String message, String consequence) {
+    replace(key, message, consequence, defaults.getValue(key));
   }
 
-  private void replace(String key, String message, String fallback, ConfigValue replacement) {
-    findings.add(Finding.error(config.getValue(key), describe(key) + message, fallback));
+  private void replace(String key, String message, String consequence, ConfigValue replacement) {
+    findings.add(Finding.error(config.getValue(key), describe(key) + message, consequence));
     config = config.withValue(key, replacement);
   }
 

@@ -33,7 +33,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   private final ServedSockets served; // all open sockets
   private final LocalEngine localEngine; // watches for restarts of the engine
   private final Remounts remounts;
-  private final PassedSockets passed; // the sockets of plain containers
+  private final PassedSockets plainSockets; // the sockets of plain containers
   private final PlainContainers plainContainers;
 
   public MountedSockets(
@@ -50,8 +50,9 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
     this.served = new ServedSockets(this.engine, identities, server);
     this.localEngine = new LocalEngine(engine.client(), this::engineRestarted);
     this.remounts = new Remounts(localEngine, this.engine);
-    this.passed = new PassedSockets(served, localEngine);
-    this.plainContainers = new PlainContainers(this::hostSockets, served, passed, defaultsVersion);
+    this.plainSockets = new PassedSockets(served, localEngine);
+    this.plainContainers =
+        new PlainContainers(this::hostSockets, served, plainSockets, defaultsVersion);
   }
 
   private static Optional<Path> socketPath(ListenAddress address) {
@@ -62,7 +63,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
 
   /** Reopens the sockets of plain containers, in the background, so that they can be started. */
   public void resume() {
-    passed.resume(remounts);
+    plainSockets.resume(remounts);
     remountDefaultPath();
   }
 
@@ -144,7 +145,7 @@ public final class MountedSockets implements ApiSockets, AutoCloseable {
   @Override
   public void close(Path path) {
     served.close(path);
-    passed.closeUnused();
+    plainSockets.closeUnused();
   }
 
   @Override

@@ -42,12 +42,12 @@ record Remounts(LocalEngine engine, @Nullable Path engineSocket) {
     return container
         .path("Mounts")
         .valueStream()
-        .filter(mount -> leadsTo(mount.path("Source").asText(), socket))
+        .filter(mount -> resolvesToSocket(mount.path("Source").asText(), socket))
         .toList();
   }
 
   /** Whether a mount source is the socket, also through the symlink that a reused container has. */
-  private static boolean leadsTo(String source, Path socket) {
+  private static boolean resolvesToSocket(String source, Path socket) {
     Path socketDir = socket.getParent();
     Path sourceDir =
         source.endsWith("/" + socket.getFileName()) ? Path.of(source).getParent() : null;

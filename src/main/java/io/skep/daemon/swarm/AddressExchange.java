@@ -111,7 +111,7 @@ final class AddressExchange implements AutoCloseable {
     if (manager != null
         && isConnectedToLeader()
         && AddressChangeRoute.isRecorded(manager, current.nodeId(), addresses)) {
-      confirm(true);
+      markConfirmed(true);
       return;
     }
     String leader = connections.knownManagers().leader();
@@ -125,7 +125,7 @@ final class AddressExchange implements AutoCloseable {
     queryAllManagers = true;
     refusal = response instanceof AddressReport.Refused it && it.isFinal() ? it.message() : "";
     switch (response) {
-      case AddressReport.Recorded it -> confirm(current.managers().contains(it.leader()));
+      case AddressReport.Recorded it -> markConfirmed(current.managers().contains(it.leader()));
       case AddressReport.Outdated it -> report.send(addresses, List.of(it.leader()));
       case AddressReport.Refused it -> warnOnChange(it.message());
       case AddressReport.Unanswered it -> {
@@ -133,7 +133,7 @@ final class AddressExchange implements AutoCloseable {
           if (ownAddress.hasUnreportedChange()) {
             report.send(addresses, it.oldManagers());
           }
-          confirm(false);
+          markConfirmed(false);
           confirmed = true;
         }
       }
@@ -141,7 +141,7 @@ final class AddressExchange implements AutoCloseable {
   }
 
   /** Records success. Drops the operator-supplied manager addresses if the leader is known. */
-  private void confirm(boolean knowsLeader) throws IOException {
+  private void markConfirmed(boolean knowsLeader) throws IOException {
     if (closed) {
       return; // The marker file may already belong to the next address change.
     }

@@ -54,17 +54,17 @@ record AddressReport(ControlClient client) {
               .whenComplete(
                   (checked, failure) -> responses.add(toResponse(manager, checked, failure)));
     }
-    List<String> older = new ArrayList<>();
+    List<String> oldManagers = new ArrayList<>();
     long deadline = System.nanoTime() + RESPONSE_TIMEOUT.toNanos();
     for (int i = 0; i < managers.size(); i++) {
       Response response = responses.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (response instanceof Unanswered unanswered) {
-        older.addAll(unanswered.oldManagers());
+        oldManagers.addAll(unanswered.oldManagers());
       } else if (response != null) {
         return response;
       }
     }
-    return new Unanswered(older);
+    return new Unanswered(oldManagers);
   }
 
   private static Response toResponse(

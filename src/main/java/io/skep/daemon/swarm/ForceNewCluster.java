@@ -91,7 +91,7 @@ final class ForceNewCluster {
       ManagerSystem system = soleManager.requireManager().system();
       system.awaitLeadership(NodeStart.BOOTSTRAP_TIMEOUT);
       startBranch(system, committed, meta);
-      markVolumesUncertain(system, meta);
+      detachUncertainVolumes(system, meta);
       recordMembership(state, system, meta);
       ManagerSystem.await(demoteOthers(state, system, meta), NodeStart.BOOTSTRAP_TIMEOUT);
       soleManager.start();
@@ -115,7 +115,7 @@ final class ForceNewCluster {
   }
 
   /** Detaches cluster volumes from nodes to which the lost managers may have attached them. */
-  private static void markVolumesUncertain(ManagerSystem system, Meta meta) {
+  private static void detachUncertainVolumes(ManagerSystem system, Meta meta) {
     SwarmView view = system.view().current();
     view.shared()
         .volumes()
@@ -127,7 +127,7 @@ final class ForceNewCluster {
                         .commands()
                         .volume(
                             id,
-                            new VolumeCommand.DetachFromSuspects(
+                            new VolumeCommand.DetachFromHosts(
                                 Volumes.possiblyAttachedHosts(view, entry.value())),
                             meta),
                     NodeStart.BOOTSTRAP_TIMEOUT));

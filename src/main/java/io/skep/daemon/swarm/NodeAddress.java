@@ -62,21 +62,21 @@ final class NodeAddress implements AutoCloseable {
   }
 
   private void keepWatching(Consumer<SwarmState> restart) {
-    long lastPresentNanos = System.nanoTime();
-    boolean wasPresent = !boundToFallback;
+    long lastSeenNanos = System.nanoTime();
+    boolean hadAddresses = !boundToFallback;
     try {
       while (true) {
         exchange().poll();
         SwarmState current = stateFile.current();
         Optional<String> problem = ownAddress.problem(current);
-        if (wasPresent) {
-          lastPresentNanos = System.nanoTime();
+        if (hadAddresses) {
+          lastSeenNanos = System.nanoTime();
         }
-        wasPresent = problem.isEmpty();
+        hadAddresses = problem.isEmpty();
         if (problem.isPresent()) {
           warnOnChange(problem.get());
           Optional<SwarmState> next =
-              findReplacement(current, Duration.ofNanos(System.nanoTime() - lastPresentNanos));
+              findReplacement(current, Duration.ofNanos(System.nanoTime() - lastSeenNanos));
           if (next.isPresent() && mayAdopt(next.get())) {
             restart.accept(next.get());
           }
@@ -134,7 +134,7 @@ final class NodeAddress implements AutoCloseable {
   }
 
   /** Stores the addresses that {@link #watch} has found; returns whether that succeeded. */
-  boolean adopt(SwarmState found) {
+  boolean tryStore(SwarmState found) {
     try {
       store(found);
       return true;

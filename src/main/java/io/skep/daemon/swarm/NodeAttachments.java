@@ -116,7 +116,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
             () -> {
               if (engine instanceof NetworkEngine networkEngine
                   && networkEngine.reconcileGateway(container)) {
-                updateNetworks(container);
+                awaitNetworksApplied(container);
               }
               return true;
             })
@@ -146,7 +146,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
   }
 
   /** Waits until the node has applied the change. Only logs a failure, as the change is made. */
-  private void updateNetworks(String container) {
+  private void awaitNetworksApplied(String container) {
     try {
       networks.awaitApplied();
     } catch (EngineException e) {

@@ -97,13 +97,13 @@ record NodeHealth(
   }
 
   @Override
-  public Set<NodeId> withoutGossip(SwarmView view) {
+  public Set<NodeId> gossipIsolatedNodes(SwarmView view) {
     return node.gossip().isolatedNodes(view);
   }
 
   @Override
   public List<Frame.Clock> wrongClocks() {
-    return connections.clocks();
+    return connections.skewedClocks();
   }
 
   @Override

@@ -135,7 +135,7 @@ final class RaftGroupJoin {
               while (!Thread.currentThread().isInterrupted()) {
                 LockSupport.parkNanos(MAX_RETRY_DELAY.toNanos());
                 try {
-                  if (role.is(fetchPolicy(state.get().managers()).role())) {
+                  if (role.is(fetchCertificatePolicy(state.get().managers()).role())) {
                     onAssigned.run();
                     return;
                   }
@@ -149,7 +149,8 @@ final class RaftGroupJoin {
             });
   }
 
-  private CertificatePolicy fetchPolicy(List<String> managers) throws InterruptedException {
+  private CertificatePolicy fetchCertificatePolicy(List<String> managers)
+      throws InterruptedException {
     return requests.firstResponse(
         managers,
         to -> client.get(to, "/control/v1/certificate", CertificatePolicy.class),

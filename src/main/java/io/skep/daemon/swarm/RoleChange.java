@@ -58,7 +58,7 @@ final class RoleChange implements AutoCloseable {
                 lastJoinRefusal = null;
               }));
     }
-    var _ = self.whenRemoved().thenRun(() -> awaitPromotion(rejoin));
+    var _ = self.whenRemovedFromRaft().thenRun(() -> awaitPromotion(rejoin));
   }
 
   /** Whether the group in this node's Raft log omits the node, as after a crash in a demotion. */

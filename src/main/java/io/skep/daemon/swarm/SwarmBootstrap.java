@@ -68,7 +68,7 @@ public final class SwarmBootstrap {
     RootCa ca = identity.rootCa(meta.time());
     nodeKeys.createManagerKeys(random);
     FirstNode.issueCertificate(request.spec(), state, nodeKeys, ca, meta, random);
-    SecretCipher secretCipher = nodeKeys.vaultCipher(); // encrypts secrets in the event log
+    SecretCipher secretCipher = nodeKeys.secretCipher(); // encrypts secrets in the event log
     this.enableAutolock =
         request.autoLock()
             ? new UpdateSwarm(

@@ -365,7 +365,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** Stores the new IP addresses that the host was found to have, and restarts the node. */
   private void adoptAddresses(SwarmNode node, SwarmState newState) {
     try {
-      if (node == swarmNode && node.address().adopt(newState)) {
+      if (node == swarmNode && node.address().tryStore(newState)) {
         restart(node);
       }
     } catch (IOException | RuntimeException e) {

@@ -29,7 +29,7 @@ final class SwarmJoiner {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmJoiner.class);
 
   private final DaemonOptions options;
-  private final DataDirectory data;
+  private final DataDirectory dataDirectory;
   private final ActorSystem<?> system;
   private final SwarmOperations operations;
   private volatile @Nullable PendingJoin pending;
@@ -48,11 +48,11 @@ final class SwarmJoiner {
 
   SwarmJoiner(
       DaemonOptions options,
-      DataDirectory data,
+      DataDirectory dataDirectory,
       ActorSystem<?> system,
       SwarmOperations operations) {
     this.options = options;
-    this.data = data;
+    this.dataDirectory = dataDirectory;
     this.system = system;
     this.operations = operations;
   }
@@ -152,7 +152,7 @@ final class SwarmJoiner {
       return;
     }
     try {
-      data.dropUnfinishedSwarm(); // deletes the files of an interrupted "swarm init"
+      dataDirectory.dropUnfinishedSwarm(); // deletes the files of an interrupted "swarm init"
       SwarmNode node = joining.startNode(joinedNode, operations.dependencies().get());
       operations.activate().accept(node);
       pending = null;

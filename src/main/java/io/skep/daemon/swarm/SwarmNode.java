@@ -210,7 +210,7 @@ public final class SwarmNode implements AutoCloseable {
     return context;
   }
 
-  public long networkRepairs() {
+  public long networkRepairCount() {
     return networks.repairCount();
   }
 

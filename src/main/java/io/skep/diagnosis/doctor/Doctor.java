@@ -61,9 +61,9 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
 
   /** Checks how fast the event log grows, if this node is a manager; blocks. */
   public Optional<Check> checkLogGrowth(
-      Optional<? extends ExaminedNode> node, boolean mayNameServices) {
+      Optional<? extends ExaminedNode> node, boolean showServiceNames) {
     return node.flatMap(ExaminedNode::asManager)
-        .map(manager -> LogChecks.checkGrowth(manager.diskForecast().get(), mayNameServices));
+        .map(manager -> LogChecks.checkGrowth(manager.diskForecast().get(), showServiceNames));
   }
 
   private List<Check> swarmChecks(ExaminedNode node) throws InterruptedException {
@@ -77,7 +77,7 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
               if (manager.view().cluster() != null) {
                 checks.addAll(
                     SwarmChecks.of(
-                        manager.view(), node.withoutGossip(manager.view()), Instant.now()));
+                        manager.view(), node.gossipIsolatedNodes(manager.view()), Instant.now()));
                 checks.addAll(UpgradeChecks.of(manager.view()));
                 checks.addAll(DataChecks.of(manager.view()));
                 checks.addAll(NetworkChecks.ofSubnets(manager.view()));

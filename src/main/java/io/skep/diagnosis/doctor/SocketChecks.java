@@ -14,7 +14,7 @@ public record SocketChecks(List<String> engineSocketPaths) {
   public record Container(String name, Map<String, String> labels, List<String> mountSources) {}
 
   /** Returns a warning that names such containers; empty if there are none. */
-  public Optional<Check> checkMounts(List<Container> running) {
+  public Optional<Check> checkEngineSocketMounts(List<Container> running) {
     List<String> names =
         running.stream()
             .filter(

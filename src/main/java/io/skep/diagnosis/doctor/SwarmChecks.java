@@ -68,28 +68,28 @@ final class SwarmChecks {
   }
 
   private static Check quorum(SwarmView view) {
-    List<ManagerStatus> all =
+    List<ManagerStatus> managers =
         view.nodes().values().stream()
             .map(node -> node.value().managerStatus())
             .filter(Objects::nonNull)
             .toList();
     return quorum(
-        all.size(),
-        all.stream().filter(each -> Reachability.REACHABLE.is(each.reachability())).count());
+        managers.size(),
+        managers.stream().filter(each -> Reachability.REACHABLE.is(each.reachability())).count());
   }
 
-  static Check quorum(long all, long reachable) {
+  static Check quorum(long managers, long reachable) {
     String message =
         "%d of %d managers are reachable, %d more may fail"
-            .formatted(reachable, all, Math.max(0, reachable - all / 2 - 1));
-    if (reachable < all) {
+            .formatted(reachable, managers, Math.max(0, reachable - managers / 2 - 1));
+    if (reachable < managers) {
       return Check.error(
           "quorum",
           message
               + ": see \"docker node ls\", then start the others or run \"docker node demote"
               + " NODE\".");
     }
-    return all % 2 == 1
+    return managers % 2 == 1
         ? Check.ok("quorum", message)
         : Check.warning(
             "quorum", message + ", as with one fewer: run \"docker node promote NODE\".");

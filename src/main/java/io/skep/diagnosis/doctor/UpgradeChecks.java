@@ -47,7 +47,7 @@ final class UpgradeChecks {
   }
 
   private static Stream<Check> behaviorChanges(SwarmView view) {
-    Stream<String> drainedSlowly =
+    Stream<String> nodesWithoutDeadline =
         view.nodes().keySet().stream()
             .filter(_ -> view.nodes().size() > 1)
             .filter(
@@ -60,7 +60,7 @@ final class UpgradeChecks {
                 names(view, service -> Schedule.isSetOn(service.spec())),
                 "an update without a change no longer runs %s; use \"docker service update --force\"."),
             warnIfAny(
-                drainedSlowly,
+                nodesWithoutDeadline,
                 "a drain of %s may take 15 minutes. Wait with \"skep drain\", or set the node label "
                     + DrainDeadline.LABEL
                     + "=0."),
@@ -74,7 +74,7 @@ final class UpgradeChecks {
                     + DataPolicy.LABEL
                     + "=freely."),
             warnIfAny(
-                names(view, UpgradeChecks::getsSwarmSocket),
+                names(view, UpgradeChecks::mountsSocketAsSwarmApi),
                 "docker.sock in new tasks of %s is the swarm's API, unless they have the label "
                     + DockerSocketLabels.SOCKET
                     + "=engine."),
@@ -84,7 +84,7 @@ final class UpgradeChecks {
         .flatMap(Optional::stream);
   }
 
-  private static boolean getsSwarmSocket(Service service) {
+  private static boolean mountsSocketAsSwarmApi(Service service) {
     return !DockerSocketLabels.of(service.spec()).engine()
         && Optional.ofNullable(service.spec().taskTemplate())
             .map(TaskSpec::containerSpec)

@@ -23,7 +23,7 @@ public interface ExaminedNode {
   List<Frame.Clock> wrongClocks();
 
   /** The nodes known to be cut off from the gossip by which nodes detect failures. */
-  Set<NodeId> withoutGossip(SwarmView view);
+  Set<NodeId> gossipIsolatedNodes(SwarmView view);
 
   /** What this host is missing for overlay networks; empty if nothing. */
   Optional<String> missingNetworkSupport();

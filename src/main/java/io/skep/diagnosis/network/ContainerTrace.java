@@ -127,7 +127,7 @@ final class ContainerTrace {
     PendingRoutes clientRoutes =
         queryRoutes(node, new ReadRoutes(network.vxlan(), clientAddress, vip, addresses));
     Map<TaskEndpoint, PendingRoutes> targetRoutes = new LinkedHashMap<>();
-    Set<String> others = new TreeSet<>();
+    Set<String> otherNodes = new TreeSet<>();
     for (TaskEndpoint target : targets) {
       Peer targetNode = known.node(target.node()).orElseThrow();
       String address = address(target, network);
@@ -136,11 +136,11 @@ final class ContainerTrace {
           queryRoutes(
               targetNode, new ReadRoutes(network.vxlan(), address, "", List.of(clientAddress))));
       if (!targetNode.equals(node)) {
-        others.add(targetNode.name());
+        otherNodes.add(targetNode.name());
       }
     }
     // Send real probes too, because the routes do not show what firewalls drop.
-    TraceProbes probes = TraceProbes.start(check, node, others);
+    TraceProbes probes = TraceProbes.start(check, node, otherNodes);
     Routes routes = awaitRoutes(clientRoutes).orElse(null);
     if (routes != null
         && checkVirtualIp(node, routes, vip, addresses)
@@ -197,40 +197,47 @@ final class ContainerTrace {
   }
 
   private boolean checkRoute(
-      Peer node, Routes routes, OverlayNetwork network, TaskEndpoint target, PendingRoutes answer) {
+      Peer node,
+      Routes routes,
+      OverlayNetwork network,
+      TaskEndpoint target,
+      PendingRoutes targetRoutes) {
     String address = address(target, network);
-    String title = KnownNetworks.shortName(target) + " (" + address + ")";
+    String targetName = KnownNetworks.shortName(target) + " (" + address + ")";
     Peer targetNode = known.node(target.node()).orElseThrow();
     if (targetNode.equals(node)) {
-      return awaitRoutes(answer).isPresent() && trace.pass(node.name(), title + " runs here too");
+      return awaitRoutes(targetRoutes).isPresent()
+          && trace.pass(node.name(), targetName + " runs here too");
     }
     String nextHop = routes.nodes().getOrDefault(address, "no node"); // node by container
     String device = "vx" + network.vxlan();
     // Encrypted packets go to an address inside the tunnel, not to the node's address.
-    boolean isRight =
+    boolean isExpectedHop =
         network.isEncrypted()
             ? routes.nodes().containsKey(address)
             : nextHop.equals(targetNode.address());
-    if (!routes.connected() || !isRight) {
+    if (!routes.connected() || !isExpectedHop) {
       return trace.fail(
           node.name(),
           routes.connected()
               ? "the kernel finds %s behind %s (expected: %s)"
-                  .formatted(title, nextHop, targetNode.address())
+                  .formatted(targetName, nextHop, targetNode.address())
               : "the device " + device + " to other nodes is missing or down");
     }
-    trace.pass(node.name(), title + " is behind " + nextHop + ", through " + device);
+    trace.pass(node.name(), targetName + " is behind " + nextHop + ", through " + device);
     if (!checkNodeUp(targetNode)) {
       return false;
     }
-    Optional<Routes> arrival = awaitRoutes(answer);
-    if (arrival.isEmpty()) {
+    Optional<Routes> returnRoutes = awaitRoutes(targetRoutes);
+    if (returnRoutes.isEmpty()) {
       return false;
     }
     boolean hasReturnRoute =
-        arrival.get().connected() && arrival.get().nodes().containsKey(address(client, network));
+        returnRoutes.get().connected()
+            && returnRoutes.get().nodes().containsKey(address(client, network));
     return hasReturnRoute
-        ? trace.pass(targetNode.name(), title + " runs here, and its answers find the way back")
+        ? trace.pass(
+            targetNode.name(), targetName + " runs here, and its answers find the way back")
         : trace.fail(targetNode.name(), "the kernel has no way back to " + clientName);
   }
 }

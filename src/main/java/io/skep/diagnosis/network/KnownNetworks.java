@@ -77,8 +77,8 @@ final class KnownNetworks {
         .findFirst();
   }
 
-  static String protocolOrTcp(@Nullable String given) {
-    return given == null || given.isEmpty() ? "tcp" : given;
+  static String protocolOrTcp(@Nullable String protocol) {
+    return protocol == null || protocol.isEmpty() ? "tcp" : protocol;
   }
 
   private static <T> Optional<T> findById(List<T> all, Function<T, String> id, String targetId) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * one. Thread-safe.
  */
 public final class NetworkCheck {
-  private final LiveView live; // this manager's current copy of the swarm state
+  private final LiveView liveView; // this manager's current copy of the swarm state
   private final AgentQuestions agents; // sends requests to the nodes
   private final Supplier<Map<NodeId, Duration>> clockOffsets;
   private final Executor executor;
@@ -57,20 +57,20 @@ public final class NetworkCheck {
 
   /** {@code clockOffsets}: by how much each wrong node clock is ahead. The executor may block. */
   public NetworkCheck(
-      LiveView live,
+      LiveView liveView,
       AgentQuestions agents,
       Supplier<Map<NodeId, Duration>> clockOffsets,
       Executor executor) {
-    this.live = live;
+    this.liveView = liveView;
     this.agents = agents;
     this.clockOffsets = clockOffsets;
     this.executor = executor;
   }
 
   /** Creates a checker for which no node answers, for the dummy requests that warm up the JVM. */
-  public static NetworkCheck withoutAgents(LiveView live) {
+  public static NetworkCheck withoutAgents(LiveView liveView) {
     return new NetworkCheck(
-        live,
+        liveView,
         (node, question, timeout) -> CompletableFuture.completedFuture(Optional.empty()),
         Map::of,
         Runnable::run);
@@ -78,7 +78,7 @@ public final class NetworkCheck {
 
   /** Checks the paths between all nodes, their hosts, and whether tasks have their networks. */
   public CompletionStage<NetworkReport> checkAll() {
-    return enqueue(live.current().nodes().keySet(), true).report;
+    return enqueue(liveView.current().nodes().keySet(), true).report;
   }
 
   /** Checks the paths between one node and all others; returns only that node's faults. */
@@ -89,11 +89,11 @@ public final class NetworkCheck {
   /** Explains, step by step, whether one end can connect to the other. */
   public CompletionStage<List<TraceStep>> trace(TraceEnd from, TraceEnd to) {
     return CompletableFuture.supplyAsync(
-        () -> NetworkTrace.of(live.current(), from, to, agents, this), executor);
+        () -> NetworkTrace.of(liveView.current(), from, to, agents, this), executor);
   }
 
   private Result faultsOfNode(NodeId node, Result all) {
-    String name = new NodeFaults(live.current()).nameOrId(node);
+    String name = new NodeFaults(liveView.current()).nameOrId(node);
     return new Result(
         all.nodes(),
         all.faults().stream()
@@ -101,11 +101,11 @@ public final class NetworkCheck {
             .toList());
   }
 
-  private synchronized Round enqueue(Set<NodeId> nodes, boolean hosts) {
+  private synchronized Round enqueue(Set<NodeId> nodes, boolean withHosts) {
     Round waiting = nextRound;
     Round round = waiting == null ? new Round() : waiting;
     round.nodes.addAll(nodes);
-    round.withHosts |= hosts;
+    round.withHosts |= withHosts;
     if (waiting == null) {
       nextRound = round;
       executor.execute(() -> run(round));
@@ -129,11 +129,11 @@ public final class NetworkCheck {
   }
 
   private void check(Round round) {
-    SwarmView view = live.current();
+    SwarmView view = liveView.current();
     NodeFaults nodeFaults = new NodeFaults(view);
     List<NetworkFault> faults = new ArrayList<>(nodeFaults.nodeFaults());
     faults.addAll(nodeFaults.clockFaults(clockOffsets.get()));
-    List<PathResults.BlockedPort> closed = new ArrayList<>();
+    List<PathResults.BlockedPort> closedPorts = new ArrayList<>();
     List<TaskPaths.BrokenPath> brokenPaths = new ArrayList<>();
     Scope scope = round.withHosts ? Scope.TASKS : null; // null probes no paths to tasks
     Map<Boolean, List<Peer>> byIpVersion =
@@ -143,17 +143,18 @@ public final class NetworkCheck {
       // Nodes whose addresses have different IP versions exchange no traffic.
       PathCheck.Findings found = PathCheck.of(view, group, round.nodes, scope, agents);
       faults.addAll(found.faults());
-      closed.addAll(found.closedPorts());
+      closedPorts.addAll(found.closedPorts());
       brokenPaths.addAll(found.brokenPaths());
     }
     round.result.complete(new Result(view.nodes().size(), faults));
     if (round.withHosts) {
-      NetworkReport hosts =
-          HostCheck.of(view, new PathCheck.Findings(faults, closed, brokenPaths), agents);
-      List<NetworkFault> ports =
+      NetworkReport hostReport =
+          HostCheck.of(view, new PathCheck.Findings(faults, closedPorts, brokenPaths), agents);
+      List<NetworkFault> portFaults =
           PublishFaults.of(
               NetworkFeed.fullState(view).services(), nodeFaults.probeableNodes(), agents);
-      round.report.complete(hosts.plusFaults(ports).plusFaults(TaskFaults.of(live.current())));
+      round.report.complete(
+          hostReport.plusFaults(portFaults).plusFaults(TaskFaults.of(liveView.current())));
     }
   }
 }

@@ -14,13 +14,13 @@ import java.util.Optional;
 
 /** Traces a connection hop by hop, in the managers' state and the nodes' kernel settings. */
 final class NetworkTrace {
-  private final KnownNetworks known; // the managers' network state
+  private final KnownNetworks networks; // the managers' network state
   private final AgentQuestions agents; // sends queries to nodes
   private final NetworkCheck check; // has the nodes send probes to each other
   private final Trace trace = new Trace(); // the steps; fail(node, text) takes "" for no node
 
   private NetworkTrace(SwarmView view, AgentQuestions agents, NetworkCheck check) {
-    this.known = new KnownNetworks(view);
+    this.networks = new KnownNetworks(view);
     this.agents = agents;
     this.check = check;
   }
@@ -28,21 +28,21 @@ final class NetworkTrace {
   /** Returns the steps up to the first that fails. Blocks for a few seconds. */
   static List<TraceStep> of(
       SwarmView view, TraceEnd from, TraceEnd to, AgentQuestions agents, NetworkCheck check) {
-    NetworkTrace trace = new NetworkTrace(view, agents, check);
-    trace.run(from, to);
-    return trace.trace.steps();
+    NetworkTrace tracer = new NetworkTrace(view, agents, check);
+    tracer.run(from, to);
+    return tracer.trace.steps();
   }
 
   private void run(TraceEnd from, TraceEnd to) {
     Optional<ServiceEndpoint> published =
         to instanceof TraceEnd.OfPort port
-            ? known.serviceOnMeshPort(port.protocol(), port.number())
+            ? networks.serviceOnMeshPort(port.protocol(), port.number())
             : Optional.empty();
     if (to instanceof TraceEnd.OfPort port) {
       if (published.isEmpty()) {
         trace.fail("", "no service publishes port " + port.number() + "/" + port.protocol());
       } else {
-        new PortTrace(known, agents, check, trace).run(published.get(), port);
+        new PortTrace(networks, agents, check, trace).run(published.get(), port);
       }
     } else if (from instanceof TraceEnd.ExternalClient) {
       fromOutside(to);
@@ -56,12 +56,12 @@ final class NetworkTrace {
         switch (to) {
           case TraceEnd.OfService of -> of.id().value();
           case TraceEnd.OfTask of ->
-              known.task(of.id()).map(Task::serviceId).map(ServiceId::value).orElse("");
+              networks.task(of.id()).map(Task::serviceId).map(ServiceId::value).orElse("");
           case TraceEnd.OfContainer of -> "";
           case TraceEnd.OfPort of -> "";
           case TraceEnd.ExternalClient outside -> "";
         };
-    ServiceEndpoint found = known.service(service).orElse(null);
+    ServiceEndpoint found = networks.service(service).orElse(null);
     if (found == null || found.ports().isEmpty()) {
       trace.fail(
           "",
@@ -74,38 +74,38 @@ final class NetworkTrace {
                 new TraceEnd.OfPort(
                     KnownNetworks.protocolOrTcp(port.protocol()), port.publishedPort()))
         .findFirst()
-        .ifPresent(port -> new PortTrace(known, agents, check, trace).run(found, port));
+        .ifPresent(port -> new PortTrace(networks, agents, check, trace).run(found, port));
   }
 
   private void betweenContainers(TraceEnd from, TraceEnd to) {
-    TaskEndpoint client = container(from).orElse(null);
+    TaskEndpoint client = findEndpoint(from).orElse(null);
     if (client == null) {
       return;
     }
-    ContainerTrace containerTrace = new ContainerTrace(known, agents, check, trace, client);
+    ContainerTrace containerTrace = new ContainerTrace(networks, agents, check, trace, client);
     if (to instanceof TraceEnd.OfService service) {
       String name =
-          known
+          networks
               .view()
               .service(service.id())
               .map(Versioned::value)
               .map(each -> each.name())
               .orElse("");
-      known
+      networks
           .service(service.id().value())
           .ifPresentOrElse(
               containerTrace::toService, () -> trace.fail("", name + " is in no overlay network"));
     } else {
-      container(to).ifPresent(containerTrace::toContainer);
+      findEndpoint(to).ifPresent(containerTrace::toContainer);
     }
   }
 
   /** Returns the endpoint; for a task without a ready one, adds a failed step instead. */
-  private Optional<TaskEndpoint> container(TraceEnd end) {
+  private Optional<TaskEndpoint> findEndpoint(TraceEnd end) {
     if (end instanceof TraceEnd.OfTask(TaskId id)) {
-      Optional<TaskEndpoint> endpoint = known.endpoint(id.value());
+      Optional<TaskEndpoint> endpoint = networks.endpoint(id.value());
       if (endpoint.filter(TaskEndpoint::ready).isEmpty()) {
-        Task task = known.task(id).orElseThrow();
+        Task task = networks.task(id).orElseThrow();
         boolean runs = task.state() == TaskState.RUNNING;
         String state = KnownNetworks.describeState(task);
         trace.fail("", runs && endpoint.isEmpty() ? state + ", but in no overlay network" : state);
@@ -113,6 +113,8 @@ final class NetworkTrace {
       }
       return endpoint;
     }
-    return end instanceof TraceEnd.OfContainer(String id) ? known.endpoint(id) : Optional.empty();
+    return end instanceof TraceEnd.OfContainer(String id)
+        ? networks.endpoint(id)
+        : Optional.empty();
   }
 }

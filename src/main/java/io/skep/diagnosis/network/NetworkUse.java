@@ -39,7 +39,9 @@ public record NetworkUse(SwarmView view) {
             network -> {
               String address = addressesIn(network, task.heldAddresses()).findFirst().orElse(null);
               return new Membership(
-                  name(network), address, whyNot(task, network, address != null).orElse(null));
+                  name(network),
+                  address,
+                  whyNotJoined(task, network, address != null).orElse(null));
             })
         .toList();
   }
@@ -49,15 +51,15 @@ public record NetworkUse(SwarmView view) {
     return network == null ? id.value() : network.value().name();
   }
 
-  private Optional<String> whyNot(Task task, NetworkId network, boolean hasAddress) {
-    Optional<String> missing =
+  private Optional<String> whyNotJoined(Task task, NetworkId network, boolean hasAddress) {
+    Optional<String> nodeProblem =
         Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
             .map(Versioned::value)
             .map(Node::description)
             .flatMap(NodeDescription::networksMissingReason);
-    if (missing.isPresent()) {
-      return missing;
+    if (nodeProblem.isPresent()) {
+      return nodeProblem;
     }
     NetworkAddresses addresses = view.shared().addresses().of(network).orElse(null);
     if (hasAddress || addresses == null || task.state().isTerminal()) {

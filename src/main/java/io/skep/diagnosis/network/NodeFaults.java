@@ -106,9 +106,10 @@ final class NodeFaults {
       return "it belongs to the swarm before the restore; remove it: " + remove;
     }
     // Each --force-new-cluster and each restore from a backup adds a "branch" to the event log.
-    boolean wasForced = view.cluster() != null && !view.cluster().value().branches().isEmpty();
+    boolean wasForcedOrRestored =
+        view.cluster() != null && !view.cluster().value().branches().isEmpty();
     return "start its daemon"
-        + (wasForced && node.managerStatus() == null
+        + (wasForcedOrRestored && node.managerStatus() == null
             ? " (never that of a manager which a forced cluster has demoted)"
             : "")
         + ", and run \"skep health\" there; if it runs, its log says why it reaches no manager; if it is gone for good, remove the node: "

@@ -138,8 +138,8 @@ record PathResults(
 
   /** Whether this path loses large packets, which also breaks transfers the other way. */
   private boolean losesLargePackets(Peer from, Peer to) {
-    Path back = probed.getOrDefault(from.id(), Map.of()).get(to.id());
-    return back != null && back.largest() < mtu;
+    Path path = probed.getOrDefault(from.id(), Map.of()).get(to.id());
+    return path != null && path.largest() < mtu;
   }
 
   /** Blames an unanswered probe on the direction in which packets did not arrive. */

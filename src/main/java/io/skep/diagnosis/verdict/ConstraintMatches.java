@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConstraintMatches(int available, int matching, List<Match> constraints) {
   /** A constraint as written, and how many available and unavailable nodes meet it. */
-  public record Match(String constraint, int nodes, int unavailable) {}
+  public record Match(String constraint, int available, int unavailable) {}
 
   public static ConstraintMatches of(SwarmView view, @Nullable TaskSpec spec) {
     List<ConstrainedNode> available = new ArrayList<>();
@@ -54,7 +54,7 @@ public record ConstraintMatches(int available, int matching, List<Match> constra
     if (matching > 0 || available == 0) {
       return Optional.empty();
     }
-    List<Match> failing = constraints.stream().filter(each -> each.nodes() == 0).toList();
+    List<Match> failing = constraints.stream().filter(each -> each.available() == 0).toList();
     if (failing.isEmpty()) {
       return Optional.of("no available node meets all of " + names(constraints, " and "));
     }

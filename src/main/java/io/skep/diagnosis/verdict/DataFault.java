@@ -61,7 +61,7 @@ public record DataFault(
     boolean isNeeded =
         data.needsData(user)
             && data.isCurrentCopy(record, user)
-            && !data.isGlobalOnLeftHost(record);
+            && !data.isGlobalOnRemovedNode(record);
     if (isNeeded && record.state().isLost()) {
       return Optional.of(lostDataFault(data, record, user, volume));
     }

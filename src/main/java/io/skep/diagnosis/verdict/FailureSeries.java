@@ -49,25 +49,25 @@ record FailureSeries(
     Task current = slot.current().task();
     Predicate<Task> isFailure =
         task -> task.hasFailed(service.spec()) && task.spec().equals(current.spec());
-    NavigableSet<Instant> times =
+    NavigableSet<Instant> failureTimes =
         slot.restartTimes(view, revision -> revision == current.revision(), isFailure);
     if (current.endedAt() != null && isFailure.test(current)) {
-      times.add(current.endedAt());
+      failureTimes.add(current.endedAt());
     }
-    if (times.isEmpty()) {
+    if (failureTimes.isEmpty()) {
       return Optional.empty();
     }
     Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
     // Walks back through the failures; a run is the time between two, less the restart delay.
     List<Duration> runs = new ArrayList<>();
-    Instant later = times.last();
-    for (Instant earlier : times.headSet(later, false).descendingSet()) {
-      Duration run = Duration.between(earlier, later).minus(delay);
+    Instant seriesStart = failureTimes.last();
+    for (Instant previousFailure : failureTimes.headSet(seriesStart, false).descendingSet()) {
+      Duration run = Duration.between(previousFailure, seriesStart).minus(delay);
       if (run.compareTo(MAX_GAP) > 0) {
         break;
       }
       runs.add(run);
-      later = earlier;
+      seriesStart = previousFailure;
     }
     SlotHistory.Entry last =
         slot.tasks().reversed().stream()
@@ -76,27 +76,27 @@ record FailureSeries(
             .orElse(null);
     Duration stableAfter =
         runs.isEmpty()
-            ? stableAfterSingleFailure(service, last, times.last())
+            ? stableAfterSingleFailure(service, last, failureTimes.last())
             : runs.stream()
                 .limit(RECENT_RUNS)
                 .max(Duration::compareTo)
                 .orElseThrow()
                 .multipliedBy(2);
     Task oldest = slot.tasks().getFirst().task();
-    ServiceSpec previous = service.previousSpec();
+    ServiceSpec previousSpec = service.previousSpec();
     // Truncated if the history is full, or the series reaches back to a deleted task.
     boolean isTruncated =
         runs.size() + 1 >= RestartHistory.MAX_RESTARTS
-            || (later.equals(times.first())
+            || (seriesStart.equals(failureTimes.first())
                 && oldest.replaces() != null
                 && isFailure.test(oldest)
-                && previous != null
-                && Objects.equals(previous.taskTemplate(), service.spec().taskTemplate()));
+                && previousSpec != null
+                && Objects.equals(previousSpec.taskTemplate(), service.spec().taskTemplate()));
     return Optional.of(
         new FailureSeries(
             runs.size() + 1,
             !isTruncated,
-            times.last(),
+            failureTimes.last(),
             Collections.max(List.of(stableAfter, MIN_STABLE_AFTER)),
             last));
   }
@@ -106,26 +106,27 @@ record FailureSeries(
    * crash loop, so the next task has to outlive the failed one.
    */
   private static Duration stableAfterSingleFailure(
-      Service service, SlotHistory.@Nullable Entry last, Instant end) {
+      Service service, SlotHistory.@Nullable Entry last, Instant failedAt) {
     Instant started =
         last == null
             ? service.createdAt()
             : Objects.requireNonNullElse(last.task().runningAt(), last.task().createdAt());
     Instant unchangedSince = last == null ? service.updatedAt() : started;
-    return Duration.between(unchangedSince, end).compareTo(EARLY_FAILURE_WINDOW) > 0
+    return Duration.between(unchangedSince, failedAt).compareTo(EARLY_FAILURE_WINDOW) > 0
         ? Duration.ZERO
         : Collections.min(
             List.of(
-                Duration.between(started, end).multipliedBy(3).dividedBy(2), EARLY_FAILURE_WINDOW));
+                Duration.between(started, failedAt).multipliedBy(3).dividedBy(2),
+                EARLY_FAILURE_WINDOW));
   }
 
   /** Whether the current task, or one before it, ran long enough after the last failure. */
   boolean isOver(Task current, Deadlines deadlines) {
-    Instant since = current.runningAt();
+    Instant runningSince = current.runningAt();
     Duration delay = RestartPolicy.of(current.spec()).delayOrDefault();
     return current.createdAt().isAfter(latestFailure.plus(delay).plus(stableAfter))
-        || (since != null
+        || (runningSince != null
             && !current.state().isTerminal()
-            && deadlines.hasPassed(since.plus(stableAfter)));
+            && deadlines.hasPassed(runningSince.plus(stableAfter)));
   }
 }

@@ -80,8 +80,8 @@ final class ServiceEvaluator {
     long completed = count(results, each -> each.phase() == Phase.COMPLETED);
     HealthVerdict verdict =
         desired == 0
-            ? withoutTasks()
-            : fault(results, desired)
+            ? ofNoDesiredTasks()
+            : worstFault(results, desired)
                 .map(this::notePausedUpdate)
                 .orElseGet(
                     () ->
@@ -117,7 +117,7 @@ final class ServiceEvaluator {
         .filter(
             slot -> slot.current().id().equals(current) && (!isGlobal || isOnEligibleNode(slot)))
         .findFirst()
-        .flatMap(slot -> fault(List.of(verdicts.evaluate(slot)), 1));
+        .flatMap(slot -> worstFault(List.of(verdicts.evaluate(slot)), 1));
   }
 
   /** Excludes a job's earlier runs, and canaries, which would hide the old tasks' faults. */
@@ -178,7 +178,7 @@ final class ServiceEvaluator {
     return nodes.size();
   }
 
-  private HealthVerdict withoutTasks() {
+  private HealthVerdict ofNoDesiredTasks() {
     return isGlobal
         ? new HealthVerdict(
             State.FAILING,
@@ -190,7 +190,7 @@ final class ServiceEvaluator {
   }
 
   /** Reports the worst slot, if it has a fault. A broken slot needs someone to intervene. */
-  private Optional<HealthVerdict> fault(List<SlotResult> results, long desired) {
+  private Optional<HealthVerdict> worstFault(List<SlotResult> results, long desired) {
     long faults = count(results, each -> each.phase().isFault());
     boolean serves = results.stream().anyMatch(SlotResult::runsSteadily);
     return results.stream()
@@ -232,11 +232,11 @@ final class ServiceEvaluator {
         .filter(
             each -> {
               Task task = view.task(each).orElseThrow().value();
-              boolean starts =
+              boolean isStarting =
                   verdict.state() == State.CHANGING
                       && task.isRunnable()
                       && TaskWaits.isWaiting(task);
-              return (starts || TaskWaits.isStopping(view, task))
+              return (isStarting || TaskWaits.isStopping(view, task))
                   && deadlines.hasPassed(TaskWaits.overdueAt(task));
             })
         .min(Comparator.naturalOrder())
@@ -264,13 +264,13 @@ final class ServiceEvaluator {
     String tasks = running + " of " + desired + (desired == 1 ? " task runs" : " tasks run");
     UpdateStatus update = service.updateStatus();
     // An expected exit pauses an update too, which is no fault once all tasks are up to date.
-    boolean isDone =
+    boolean isHarmlessPause =
         service.hasPausedUpdate()
             && !results.isEmpty()
             && results.stream().allMatch(each -> each.phase().isIdle())
             && slots.stream()
                 .noneMatch(slot -> SpecDrift.isOutdated(view, service, slot.current().task()));
-    if (update != null && !service.hasNoOpenUpdate() && !isDone) {
+    if (update != null && !service.hasNoOpenUpdate() && !isHarmlessPause) {
       String message = update.message() == null ? "update" : update.displayMessage();
       return service.hasPausedUpdate()
           ? ofFailedUpdate("update-paused", update, message, tasks)
@@ -304,11 +304,10 @@ final class ServiceEvaluator {
             > 0) {
       return new HealthVerdict(State.CHANGING, "starting", tasks);
     }
-    SlotResult mostSerious = Collections.min(results, Comparator.comparing(SlotResult::phase));
-    return mostSerious.phase() == Phase.RUNNING
+    SlotResult worst = Collections.min(results, Comparator.comparing(SlotResult::phase));
+    return worst.phase() == Phase.RUNNING
         ? new HealthVerdict(State.HEALTHY, "running", tasks)
-        : new HealthVerdict(
-            State.IDLE, mostSerious.phase().code(), mostSerious.reason().get(), mostSerious.task());
+        : new HealthVerdict(State.IDLE, worst.phase().code(), worst.reason().get(), worst.task());
   }
 
   /** Adds the failed task's error, because Docker's message has at most the task's ID. */

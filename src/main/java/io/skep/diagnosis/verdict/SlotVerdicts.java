@@ -153,7 +153,7 @@ final class SlotVerdicts {
   private SlotResult withoutFailures(SlotHistory slot) {
     SlotHistory.Entry current = slot.current();
     Task task = current.task();
-    if (task.status().hasLostContainer()) {
+    if (task.status().hasContainerEndedError()) {
       return result(
           slot,
           Phase.RESTARTING,
@@ -213,7 +213,7 @@ final class SlotVerdicts {
   }
 
   private SlotResult result(
-      SlotHistory slot, Phase phase, SlotHistory.Entry reported, Supplier<String> text) {
+      SlotHistory slot, Phase phase, SlotHistory.Entry reported, Supplier<String> reason) {
     TaskId current = slot.current().id();
     List<SlotHistory.Entry> running =
         slot.tasks().stream().filter(each -> isRunning(each.task())).toList();
@@ -222,7 +222,7 @@ final class SlotVerdicts {
         reported.id(),
         !running.isEmpty(),
         running.stream().anyMatch(each -> !phase.isFault() || !each.id().equals(current)),
-        () -> name(slot) + " " + text.get());
+        () -> name(slot) + " " + reason.get());
   }
 
   private String name(SlotHistory slot) {

@@ -17,7 +17,7 @@ public enum VolumeState {
   REMOVED;
 
   public static VolumeState of(Volume volume) {
-    if (!volume.holdsItsName()) { // no longer shown by Docker's API
+    if (!volume.occupiesName()) { // no longer shown by Docker's API
       return REMOVED;
     }
     if (volume.suspended()) {

@@ -29,7 +29,7 @@ record FailureRemedies(List<String> fixes, Predicate<TaskSpec> avoidsFailure) {
   static FailureRemedies of(SwarmView view, Task task, Service service) {
     String error = Objects.requireNonNullElse(task.status().err(), "");
     Ending termination = task.status().ending();
-    if (PinnedImage.in(task.spec()).isPresent() && error.contains("no node has the image")) {
+    if (PinnedImage.ofTask(task.spec()).isPresent() && error.contains("no node has the image")) {
       // The image was built locally and deployed by its ID, so no registry has it. A spec with an
       // earlier build would not help, because that build was on the same hosts.
       String stack = service.spec().label(StackSpec.NAMESPACE).orElse("STACK");

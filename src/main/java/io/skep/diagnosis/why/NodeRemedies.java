@@ -97,7 +97,7 @@ final class NodeRemedies {
   }
 
   /** Whether the host that has a replica's local volumes is no longer in the swarm. */
-  static boolean hasLeft(SwarmView view, SlotData.Home dataHost) {
+  static boolean hasDataHostLeft(SwarmView view, SlotData.Home dataHost) {
     return view.nodes().entrySet().stream()
         .filter(each -> !isGone(each.getValue().value()))
         .noneMatch(

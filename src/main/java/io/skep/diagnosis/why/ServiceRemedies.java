@@ -82,7 +82,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
       case "restarting", "job-running" ->
           task == null
               ? List.of(listTasksCommand())
-              : forNode(task)
+              : forFaultyNode(task)
                   .orElseGet(
                       () ->
                           afterFailure(
@@ -138,7 +138,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     if (task.hasFailed(service().spec())) {
       return afterFailure(task, true);
     }
-    return forNode(task)
+    return forFaultyNode(task)
         .or(() -> forUnkillable(task))
         .or(() -> forLostVolume(task))
         .or(
@@ -163,16 +163,15 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
    */
   private List<String> forMissingDataHost(Task task, Optional<NodeId> lastNode) {
     List<String> commands = new ArrayList<>();
-    Optional<SlotData.Home> dataHost = new LocalData(context.view()).awaitedDataNode(task);
-    dataHost.filter(it -> !it.isNamed()).ifPresent(_ -> commands.add(abandonDataCommand(task)));
+    Optional<SlotData.Home> home = new LocalData(context.view()).awaitedDataNode(task);
+    home.filter(it -> !it.isNamed()).ifPresent(_ -> commands.add(abandonDataCommand(task)));
     NodeRemedies.forFirstUnavailable(context, lastNode.stream())
         .or(
             () ->
-                dataHost
-                    .filter(it -> NodeRemedies.hasLeft(context.view(), it))
+                home.filter(it -> NodeRemedies.hasDataHostLeft(context.view(), it))
                     .map(it -> List.of(NodeRemedies.joinCommand(it.hostname()))))
         .ifPresent(commands::addAll);
-    if (dataHost.filter(it -> !it.isNamed()).isPresent()
+    if (home.filter(it -> !it.isNamed()).isPresent()
         && context.view().dataPolicy(service().spec()) instanceof DataPolicy.After) {
       // With this policy, the task starts without its data after a timeout.
       commands.add(1, DataFault.stopCountdownCommand(service().name()));
@@ -209,7 +208,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
   }
 
   /** Suggests repairing the task's node, unless it is drained or paused, or the task failed. */
-  private Optional<List<String>> forNode(Task task) {
+  private Optional<List<String>> forFaultyNode(Task task) {
     return NodeRemedies.forFirstUnavailable(
         context,
         Optional.ofNullable(task.nodeId()).stream()
@@ -254,7 +253,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
             () ->
                 withRollback(
                     ConstraintMatches.of(context.view(), spec).constraints().stream()
-                        .filter(each -> each.nodes() + each.unavailable() == 0)
+                        .filter(each -> each.available() + each.unavailable() == 0)
                         .map(each -> constraintRemedy(each.constraint()))
                         .findFirst()
                         .map(List::of)
@@ -313,8 +312,10 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
     return commands;
   }
 
-  private List<String> withRollback(List<String> others, boolean helps) {
-    return helps ? Stream.concat(others.stream(), rollback(_ -> true).stream()).toList() : others;
+  private List<String> withRollback(List<String> others, boolean rollbackHelps) {
+    return rollbackHelps
+        ? Stream.concat(others.stream(), rollback(_ -> true).stream()).toList()
+        : others;
   }
 
   private boolean hasMatchingNode(TaskSpec spec) {

@@ -44,7 +44,7 @@ public final class StackDiagnosis {
   public static Optional<Diagnosis> of(
       WhyContext context, String name, Optional<NamedObject> other) {
     StackDiagnosis stack = new StackDiagnosis(context, name);
-    return stack.ids.isEmpty() || other.filter(stack::yieldsTo).isPresent()
+    return stack.ids.isEmpty() || other.filter(stack::isBetterAnswer).isPresent()
         ? Optional.empty()
         : stack.diagnose(other.flatMap(stack::deploymentFailure).orElse(""));
   }
@@ -53,7 +53,7 @@ public final class StackDiagnosis {
    * Whether the other object is the better answer. It is, unless it is a deployment that has ended
    * and a service has been changed, stopped or become unhealthy since.
    */
-  private boolean yieldsTo(NamedObject other) {
+  private boolean isBetterAnswer(NamedObject other) {
     if (other.isRemoved() || !other.name().equals(name)) {
       return false;
     }
@@ -85,7 +85,8 @@ public final class StackDiagnosis {
   private boolean isLatestChange(NamedObject deployment) {
     return ids.values().stream()
         .flatMap(id -> context.revisions(id).flatMap(all -> all.get(all.newest())).stream())
-        .noneMatch(last -> last.changesApplication() && last.index() > deployment.lastIndex());
+        .noneMatch(
+            newest -> newest.changesApplication() && newest.index() > deployment.lastIndex());
   }
 
   private Optional<Diagnosis> diagnose(String reasonSuffix) {
@@ -104,7 +105,7 @@ public final class StackDiagnosis {
     if (chain.isEmpty()) {
       return Optional.empty();
     }
-    Diagnosis service = new Diagnostician(context).ofService(id, chain);
+    Diagnosis worstDiagnosis = new Diagnostician(context).ofService(id, chain);
     Stream<String> others =
         verdicts.entrySet().stream()
             .filter(each -> each.getValue().needsAttention() && !each.getKey().equals(worst))
@@ -113,13 +114,16 @@ public final class StackDiagnosis {
     return Optional.of(
         new Diagnosis(
             new CauseReport(
-                "stack " + name, "", verdict.reason() + reasonSuffix, service.report().causes()),
+                "stack " + name,
+                "",
+                verdict.reason() + reasonSuffix,
+                worstDiagnosis.report().causes()),
             chain,
             verdict,
             verdicts.values().stream().anyMatch(HealthVerdict::isStopped)
                     && !verdict.needsAttention()
                     && verdict.state() != HealthVerdict.State.CHANGING
                 ? List.of("skep start " + ShellWords.quoted(name))
-                : Stream.concat(others, service.nextCommands().stream()).toList()));
+                : Stream.concat(others, worstDiagnosis.nextCommands().stream()).toList()));
   }
 }

@@ -52,20 +52,20 @@ public record Approval(
     return state == State.PENDING || state == State.APPROVED;
   }
 
-  Approval after(RequestApproved event) {
+  Approval apply(RequestApproved event) {
     return new Approval(
         asked, event.approver(), event.time().plus(APPROVED_TIMEOUT), State.APPROVED, "", "");
   }
 
-  Approval after(RequestRejected event) {
+  Approval apply(RequestRejected event) {
     return new Approval(asked, approver, expiresAt, State.REJECTED, event.by(), event.reason());
   }
 
-  Approval after(ApprovalWithdrawn event) {
+  Approval apply(ApprovalWithdrawn event) {
     return new Approval(asked, approver, expiresAt, State.WITHDRAWN, event.by(), "");
   }
 
-  Approval after(ApprovalUsed event) {
+  Approval apply(ApprovalUsed event) {
     return new Approval(asked, approver, expiresAt, State.USED, event.attempt(), "");
   }
 

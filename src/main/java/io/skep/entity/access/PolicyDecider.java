@@ -140,10 +140,10 @@ public final class PolicyDecider implements Decider<AccessEvent, AccessEvent, Po
       case CredentialRevoked e -> credentials.values().removeIf(each -> each.id().equals(e.id()));
       case ProtectionChanged e -> protection = e.rules().stream().map(Rule::parseStored).toList();
       case ApprovalRequested e -> approvals.put(e.id(), Approval.of(e));
-      case RequestApproved e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
-      case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
-      case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
-      case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.after(e));
+      case RequestApproved e -> approvals.computeIfPresent(e.id(), (id, it) -> it.apply(e));
+      case RequestRejected e -> approvals.computeIfPresent(e.id(), (id, it) -> it.apply(e));
+      case ApprovalWithdrawn e -> approvals.computeIfPresent(e.id(), (id, it) -> it.apply(e));
+      case ApprovalUsed e -> approvals.computeIfPresent(e.id(), (id, it) -> it.apply(e));
       // The approved action failed to start, so the approval may be used again.
       case ApprovalReturned e -> approvals.computeIfPresent(e.id(), (id, it) -> it.reopen());
     }

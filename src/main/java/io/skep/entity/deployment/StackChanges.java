@@ -102,7 +102,7 @@ public record StackChanges(
         networks, payloads, services, removals, volumes, stops, starts, newImages);
   }
 
-  public boolean hasContainers() {
+  public boolean changesComposeContainers() {
     return !stops.isEmpty() || !starts.isEmpty();
   }
 
@@ -111,12 +111,12 @@ public record StackChanges(
         || !payloads.isEmpty()
         || !removals.isEmpty()
         || !volumes.isEmpty()
-        || hasContainers()
+        || changesComposeContainers()
         || services.stream().anyMatch(ServiceStep::changesService);
   }
 
   /** Returns the networks, secrets and configs to create. */
-  public List<SharedObject> created() {
+  public List<SharedObject> objectsToCreate() {
     return Stream.concat(
             networks.stream().map(NewNetwork::object),
             payloads.stream().filter(each -> each.from() == null).map(PayloadStep::object))

@@ -48,7 +48,7 @@ public record Move(
   }
 
   /** Returns the copies that still bear the volumes' names but are stale, or soon may be. */
-  public List<BlockedCopy> blockedCopies() {
+  public List<BlockedCopy> staleCopies() {
     List<BlockedCopy> all = new ArrayList<>();
     untidy.forEach(number -> all.add(new BlockedCopy(spec.from(), spec.parts().get(number))));
     if (phase.stopsTasks()) {
@@ -61,9 +61,9 @@ public record Move(
   }
 
   /** Whether the move is still going to change this volume on this node. */
-  public boolean claims(NodeId node, String volume) {
+  public boolean willChange(NodeId node, String volume) {
     return Stream.concat(
-            blockedCopies().stream()
+            staleCopies().stream()
                 .filter(each -> each.host().id().equals(node))
                 .map(BlockedCopy::part),
             remainingParts().stream()

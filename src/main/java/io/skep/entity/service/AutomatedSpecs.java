@@ -51,7 +51,7 @@ public final class AutomatedSpecs {
         && service.spec().label(RebalanceLabel.LABEL).isPresent();
   }
 
-  public static ServiceSpec clampReplicas(ServiceSpec spec) {
+  public static ServiceSpec clampToAutoscaling(ServiceSpec spec) {
     return withReplicas(spec, spec.replicas().orElse(1L));
   }
 
@@ -59,7 +59,7 @@ public final class AutomatedSpecs {
   public static ServiceSpec forRollback(Service service, ServiceSpec earlier) {
     return Autoscaling.isRequested(service.spec())
         ? withReplicas(earlier, service.spec().replicas().orElse(1L))
-        : clampReplicas(earlier);
+        : clampToAutoscaling(earlier);
   }
 
   /**
@@ -89,13 +89,13 @@ public final class AutomatedSpecs {
     ServiceSpec next = withReplicas(update.spec(), replicas);
     boolean isDeploy = update.source() == Source.WHOLE_SPEC;
     boolean sameImageWithoutDigest = next.image().equals(current.image().replaceFirst("@.*", ""));
-    ServiceSpec pinned =
+    ServiceSpec withOldDigest =
         sameImageWithoutDigest && !next.image().isEmpty() ? next.withImage(current.image()) : next;
     // A deploy of an unchanged stack file keeps the current spec.
-    if (isDeploy && normalize(pinned).equals(normalize(withReplicas(current, replicas)))) {
+    if (isDeploy && normalize(withOldDigest).equals(normalize(withReplicas(current, replicas)))) {
       return withReplicas(current, replicas);
     }
-    return ImageTracking.isRequested(next) ? pinned : next;
+    return ImageTracking.isRequested(next) ? withOldDigest : next;
   }
 
   /**
@@ -138,7 +138,7 @@ public final class AutomatedSpecs {
     return Autoscaling.isRequested(current) && current.withMode(next.mode()).equals(next);
   }
 
-  static boolean differsOnlyInForce(ServiceSpec current, ServiceSpec next) {
+  static boolean differsOnlyInForceCounter(ServiceSpec current, ServiceSpec next) {
     return Schedule.isSetOn(current)
         && withoutForceCounter(current).equals(withoutForceCounter(next));
   }

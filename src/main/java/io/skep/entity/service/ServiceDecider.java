@@ -130,7 +130,7 @@ public record ServiceDecider(String id) implements Decider<ServiceCommand, Servi
   }
 
   private static Decision<ServiceEvent> create(@Nullable Service state, CreateService command) {
-    ServiceSpec spec = AutomatedSpecs.clampReplicas(command.spec());
+    ServiceSpec spec = AutomatedSpecs.clampToAutoscaling(command.spec());
     if (state == null) {
       Replicated declared =
           Autoscaling.isRequested(spec)

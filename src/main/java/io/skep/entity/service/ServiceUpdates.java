@@ -49,21 +49,29 @@ final class ServiceUpdates {
       }
       minor = resumes ? Minor.OPERATION : Minor.NOTE;
     } else if (AutomatedSpecs.differsOnlyInReplicas(current, next)
-        || AutomatedSpecs.differsOnlyInForce(current, next) // reruns a scheduled job
+        || AutomatedSpecs.differsOnlyInForceCounter(current, next) // reruns a scheduled job
         || StoppedLabel.isPureStopOrStart(current, next)) {
       minor = Minor.OPERATION;
     }
-    CanaryStep step = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
+    CanaryStep canaryStep = minor == Minor.NOTE ? null : CanaryStep.of(service, next);
     return Optional.of(
         new ServiceUpdated(
-            next, update.registryAuth(), null, null, declared, minor, step, update.idleStatus()));
+            next,
+            update.registryAuth(),
+            null,
+            null,
+            declared,
+            minor,
+            canaryStep,
+            update.idleStatus()));
   }
 
   static ServiceUpdated of(Service service, ChangeAutomatically change) {
     Kind kind = change.kind();
     long revision = service.revision() + 1;
-    Automatic last = service.automation().automatic();
-    Automatic previousOfSameKind = last != null && last.kind() == kind ? last : null;
+    Automatic lastAutomatic = service.automation().automatic();
+    Automatic previousOfSameKind =
+        lastAutomatic != null && lastAutomatic.kind() == kind ? lastAutomatic : null;
     Automatic automatic =
         new Automatic(
             kind,
@@ -75,7 +83,7 @@ final class ServiceUpdates {
                 : change.version(),
             change.due(), // when a scheduled run became due
             kind == Kind.SCALING ? service.spec().replicas().orElse(null) : null);
-    ServiceSpec next = AutomatedSpecs.clampReplicas(change.spec());
+    ServiceSpec next = AutomatedSpecs.clampToAutoscaling(change.spec());
     return new ServiceUpdated(
         next, service.registryAuth(), null, automatic, null, null, CanaryStep.of(service, next));
   }

@@ -26,7 +26,7 @@ public record Subscription(
   }
 
   /** Returns a rejection if there is a signing secret that can no longer be decrypted. */
-  public Optional<SecretLost> lostSecret(SubscriptionId id, Decrypter keys) {
+  public Optional<SecretLost> checkSecretReadable(SubscriptionId id, Decrypter keys) {
     return secret != null
             && keys.decryptPayload(EntityKind.SUBSCRIPTION.persistenceId(id.value()), secret)
                 .isEmpty()

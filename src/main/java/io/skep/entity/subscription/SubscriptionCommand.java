@@ -17,7 +17,7 @@ public sealed interface SubscriptionCommand {
    * Confirms receipt of all events up to this index; a lower one than before has no effect. If
    * {@code unbatched}, it is stored before the reply, together with all earlier ones.
    */
-  record Acknowledge(long index, boolean atOnce) implements SubscriptionCommand {}
+  record Acknowledge(long index, boolean unbatched) implements SubscriptionCommand {}
 
   /** Marks an event as undelivered, or stops the delivery if too many are undelivered. */
   record MarkUndelivered(long index, String reason) implements SubscriptionCommand {}

@@ -33,40 +33,40 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
   private static final PortStatus NO_PORTS = new PortStatus(null);
 
   @Override
-  public Decision<TaskEvent> decide(@Nullable Task state, TaskCommand command) {
+  public Decision<TaskEvent> decide(@Nullable Task task, TaskCommand command) {
     if (command instanceof CreateTask create) {
-      return state == null ? Decision.accept(create.task()) : Decision.noChange();
+      return task == null ? Decision.accept(create.task()) : Decision.noChange();
     }
-    if (state == null || state.removed()) {
-      return command instanceof RemoveTask && state != null
+    if (task == null || task.removed()) {
+      return command instanceof RemoveTask && task != null
           ? Decision.noChange()
           : Decision.refuse(new NotFound(EntityKind.TASK, id));
     }
     return switch (command) {
       case CreateTask create -> Decision.noChange();
-      case AssignTask assign -> assign(state, assign);
-      case ReportTaskStatus report -> report(state, report.from(), List.of(report.status()));
-      case ReportTaskStatuses reports -> report(state, reports.from(), reports.statuses());
-      case SetTaskStatus settle -> changeStatus(state, List.of(settle.status()));
-      case SetDesiredState desire ->
-          desire.desired().isAfter(state.desired())
-              ? Decision.accept(new TaskDesired(desire.desired()))
+      case AssignTask assign -> assign(task, assign);
+      case ReportTaskStatus report -> report(task, report.from(), List.of(report.status()));
+      case ReportTaskStatuses reports -> report(task, reports.from(), reports.statuses());
+      case SetTaskStatus set -> changeStatus(task, List.of(set.status()));
+      case SetDesiredState change ->
+          change.desired().isAfter(task.desired())
+              ? Decision.accept(new TaskDesired(change.desired()))
               : Decision.noChange();
       case RemoveTask remove -> Decision.accept(new TaskRemoved());
     };
   }
 
-  private Decision<TaskEvent> assign(Task state, AssignTask command) {
-    if (state.state().compareTo(TaskState.ASSIGNED) >= 0) {
-      return command.nodeId().equals(state.nodeId())
+  private Decision<TaskEvent> assign(Task task, AssignTask command) {
+    if (task.state().compareTo(TaskState.ASSIGNED) >= 0) {
+      return command.nodeId().equals(task.nodeId())
           ? Decision.noChange()
-          : Decision.refuse(new OnAnotherNode(id, state.nodeId(), command.nodeId()));
+          : Decision.refuse(new OnAnotherNode(id, task.nodeId(), command.nodeId()));
     }
-    if (state.nodeId() != null && !command.nodeId().equals(state.nodeId())) {
-      return Decision.refuse(new OnAnotherNode(id, state.nodeId(), command.nodeId()));
+    if (task.nodeId() != null && !command.nodeId().equals(task.nodeId())) {
+      return Decision.refuse(new OnAnotherNode(id, task.nodeId(), command.nodeId()));
     }
-    if (!state.isWanted()) { // its desired state is past running
-      return Decision.refuse(new NotAssignable(id, "desired " + state.desired()));
+    if (!task.isWanted()) { // its desired state is past running
+      return Decision.refuse(new NotAssignable(id, "desired " + task.desired()));
     }
     if (command.status().state() != TaskState.ASSIGNED) {
       return Decision.refuse(new NotAssignable(id, "to become " + command.status().state()));
@@ -82,15 +82,15 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
             command.volumes().isEmpty() ? null : command.volumes()));
   }
 
-  private Decision<TaskEvent> report(Task state, NodeId from, List<TaskStatus> statuses) {
-    NodeId node = state.nodeId();
+  private Decision<TaskEvent> report(Task task, NodeId from, List<TaskStatus> statuses) {
+    NodeId node = task.nodeId();
     if (!from.equals(node)) {
       return Decision.refuse(new OnAnotherNode(id, node, from));
     }
     // Ignores reports after the leader ended the task for a lost volume: the node's report of the
     // stop has the same state, and would overwrite the reason.
-    boolean isFinal = state.outcome() == TaskOutcome.VOLUME_LOST;
-    return changeStatus(state, isFinal ? List.of() : dropAfterTerminal(state.state(), statuses));
+    boolean isFinal = task.outcome() == TaskOutcome.VOLUME_LOST;
+    return changeStatus(task, isFinal ? List.of() : dropAfterTerminal(task.state(), statuses));
   }
 
   /**
@@ -136,7 +136,7 @@ public record TaskDecider(String id) implements Decider<TaskCommand, TaskEvent, 
       return initialState(event, meta);
     }
     return switch (event) {
-      case TaskCreated again -> state;
+      case TaskCreated duplicate -> state;
       case TaskAssigned assigned -> state.withAssignment(assigned, meta.time());
       case TaskStatusChanged changed -> state.withStatus(changed.status(), meta.time());
       case TaskDesired desired -> state.withDesired(desired.desired(), meta.time());

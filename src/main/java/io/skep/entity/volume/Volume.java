@@ -64,7 +64,7 @@ public record Volume(
   }
 
   /** Whether the volume still occupies its name and is shown by Docker's API. */
-  public boolean holdsItsName() {
+  public boolean occupiesName() {
     return stage == Stage.PRESENT || stage == Stage.DELETING;
   }
 

@@ -35,7 +35,7 @@ public sealed interface VolumeCommand {
   record SuspendVolume() implements VolumeCommand {}
 
   /** Unmounts and detaches it from nodes where it may be attached if the log has lost events. */
-  record DetachFromSuspects(List<Attachment.Host> suspects) implements VolumeCommand {}
+  record DetachFromHosts(List<Attachment.Host> hosts) implements VolumeCommand {}
 
   /** Records the outcome of a driver call. The epoch is 0 for the creation and the deletion. */
   record RecordDriverCall(long epoch, VolumeEvent outcome) implements VolumeCommand {}

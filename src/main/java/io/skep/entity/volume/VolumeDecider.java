@@ -58,7 +58,7 @@ public record VolumeDecider(String id) implements Decider<VolumeCommand, VolumeE
                   state.attachmentOn(node).filter(each -> !each.mayHaveAccess()).isPresent(),
                   new VolumeEvent.VolumeNodeGone(node));
           case VolumeCommand.SuspendVolume _ -> Decision.accept(new VolumeEvent.VolumeSuspended());
-          case VolumeCommand.DetachFromSuspects doubt -> presumeAttached(state, doubt.suspects());
+          case VolumeCommand.DetachFromHosts doubt -> presumeAttached(state, doubt.hosts());
           case VolumeCommand.RecordDriverCall(long epoch, VolumeEvent outcome) ->
               acceptIf(isNewOutcome(state, epoch, outcome), outcome);
         };

@@ -21,7 +21,7 @@ public interface LoginCheck {
   Verdict check(String image, String login);
 
   /** Returns the response of {@code GET /distribution/{name}/json}; empty on failure. Blocks. */
-  default Optional<JsonNode> describe(String image, String login) {
+  default Optional<JsonNode> fetchDistribution(String image, String login) {
     return Optional.empty();
   }
 }

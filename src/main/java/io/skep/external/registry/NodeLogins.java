@@ -42,7 +42,7 @@ public final class NodeLogins {
   }
 
   /** Whether the node's own login may be used for this image. */
-  public boolean mayBeUsedFor(String image) {
+  public boolean allowsNodeLogin(String image) {
     return settings.covers(image);
   }
 
@@ -55,7 +55,7 @@ public final class NodeLogins {
       throws InterruptedException {
     Login login = Login.of(serviceLogin);
     Outcome<T> outcome =
-        mayBeUsedFor(image)
+        allowsNodeLogin(image)
             ? tryWithNodeLogin(image, serviceLogin, attempt, isRefusal)
             : new Outcome<>(attempt.send(serviceLogin), "");
     String mismatchHint = login.isFor(image) ? "" : " (the stored login is for another registry)";

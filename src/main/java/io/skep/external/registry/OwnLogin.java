@@ -92,13 +92,13 @@ final class OwnLogin {
             .orElse(null);
     if (directory == null) {
       // systemd sets INVOCATION_ID for its services.
-      boolean isHidden =
+      boolean isHomeHidden =
           environment.containsKey("INVOCATION_ID") && candidates.getLast().startsWith(home());
       return new Lookup(
           "",
           "the daemon sees no config.json in "
               + candidates
-              + (isHidden ? ", as systemd hides home directories" : ""));
+              + (isHomeHidden ? ", as systemd hides home directories" : ""));
     }
     Path file = directory.resolve("config.json");
     try {

@@ -119,7 +119,7 @@ final class CassandraEventLog implements EventLog {
   public long lastSequenceNr(String persistenceId) {
     return persistenceId.equals(TermOpened.PERSISTENCE_ID)
         ? commits.termHistory().newestTerm() // markers are numbered by term
-        : commits.rangeOf(persistenceId).last();
+        : commits.sequenceRangeOf(persistenceId).last();
   }
 
   @Override
@@ -247,7 +247,7 @@ final class CassandraEventLog implements EventLog {
 
   private StoredEvent toEvent(LogRow row) {
     var event = toStoredEvent(row);
-    return row.isFirstOfTerm()
+    return row.isTermMarker()
         ? event
         : EmptiedPayload.digestIn(row.payload().bytes()).map(event::emptied).orElse(event);
   }
@@ -263,11 +263,11 @@ final class CassandraEventLog implements EventLog {
         encryptedBlob.serializerId(),
         encryptedBlob.manifest(),
         () ->
-            row.isFirstOfTerm()
+            row.isTermMarker()
                 ? encryptedBlob.bytes()
                 : encryptor.decryptEvent(encryptedBlob, row.persistenceId(), row.sequenceNr()),
         self ->
-            row.isFirstOfTerm()
+            row.isTermMarker()
                 ? TermOpened.read(encryptedBlob.bytes())
                 : encryptor.decode(encryptedBlob, self.bytes()));
   }

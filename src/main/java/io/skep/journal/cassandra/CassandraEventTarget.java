@@ -37,7 +37,7 @@ final class CassandraEventTarget implements EventTarget {
 
   /** Reserves the keyspace; throws {@link CopyFailedException} if a swarm already uses it. */
   static EventTarget reserve(Tables tables, String keyspace, KeyCheck keyCheck, Runnable onClose) {
-    var before = tables.terms().readCurrentTerm();
+    var before = tables.terms().readOpenTermSerial();
     requireFree(before, keyspace, keyCheck);
     var target = new CassandraEventTarget(tables, keyspace, keyCheck, onClose);
     target.claimTerm(before, 0);
@@ -109,7 +109,7 @@ final class CassandraEventTarget implements EventTarget {
   @Override
   public void complete() {
     var terms = tables.terms();
-    claimTerm(terms.readCurrentTerm(), terms.readHistory(TermHistory.NONE).newestTerm());
+    claimTerm(terms.readOpenTermSerial(), terms.readHistory(TermHistory.NONE).newestTerm());
   }
 
   @Override

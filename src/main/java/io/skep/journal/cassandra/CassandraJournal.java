@@ -45,7 +45,7 @@ public final class CassandraJournal implements SwarmJournal {
   private final CassandraConfig config;
   private final SwarmJournal elections;
   private final String node;
-  private final PayloadEncryptor sealer; // also serializes the events
+  private final PayloadEncryptor encryptor; // also serializes the events
   private final CommitTracker commits = new CommitTracker();
   private final LogGuard guard; // detects that Cassandra has lost events
   private final CassandraEventLog log;
@@ -68,11 +68,11 @@ public final class CassandraJournal implements SwarmJournal {
     this.config = config;
     this.elections = elections;
     this.node = node;
-    this.sealer = new PayloadEncryptor(cipher, new PekkoPayloadCodec(system));
+    this.encryptor = new PayloadEncryptor(cipher, new PekkoPayloadCodec(system));
     this.guard = new LogGuard(commits, localTail, node);
     this.log =
         new CassandraEventLog(
-            () -> Optional.ofNullable(tables), commits, guard, sealer, config.description());
+            () -> Optional.ofNullable(tables), commits, guard, encryptor, config.description());
     var lossDetection = new JournalLoop.LossDetection(localTail, guard, this::lossReportWait);
     this.loop =
         new JournalLoop(this::connect, config, commits, log, lossDetection, leadership, clock);
@@ -195,7 +195,7 @@ public final class CassandraJournal implements SwarmJournal {
   }
 
   PayloadEncryptor encryptor() {
-    return sealer;
+    return encryptor;
   }
 
   CommitTracker commits() {
@@ -234,7 +234,8 @@ public final class CassandraJournal implements SwarmJournal {
                 .settings()
                 .config()
                 .getBoolean(CassandraConfig.JOURNAL_PLUGIN_ID + ".may-found"));
-    var logTakeover = new LogTakeover(connected, commits, guard, sealer, processId, node, keyspace);
+    var logTakeover =
+        new LogTakeover(connected, commits, guard, encryptor, processId, node, keyspace);
     return new JournalLoop.Connection(
         connected, logTakeover, new Committer(connected, commits, logTakeover));
   }

@@ -56,11 +56,14 @@ public final class CassandraKeyspace {
   }
 
   private static <T> T open(
-      Config rootConfig, PayloadCipher cipher, boolean isNew, Function<CassandraKeyspace, T> use) {
+      Config rootConfig,
+      PayloadCipher cipher,
+      boolean isNewSwarm,
+      Function<CassandraKeyspace, T> use) {
     var config = CassandraConfig.of(rootConfig).withLongTimeout();
     CqlSession session;
     try {
-      session = CassandraSessions.connect(config, isNew).toCompletableFuture().join();
+      session = CassandraSessions.connect(config, isNewSwarm).toCompletableFuture().join();
     } catch (IOException | CompletionException | DriverException e) {
       throw new CopyFailedException(config.description() + ": " + CassandraSessions.rootMessage(e));
     }
@@ -79,26 +82,26 @@ public final class CassandraKeyspace {
 
   private EventSource source() {
     var tables = Tables.prepare(session, config.keyspace(), partitionSize);
-    var openTerm = tables.terms().readCurrentTerm();
-    if (openTerm.term() == 0) {
+    var currentTerm = tables.terms().readOpenTermSerial();
+    if (currentTerm.term() == 0) {
       throw new CopyFailedException("keyspace " + config.keyspace() + " has no events");
     }
-    requireOwnSwarm(openTerm);
+    requireOwnSwarm(currentTerm);
     return new CassandraEventSource(tables, session::close);
   }
 
-  private JournalRepair repair(PayloadCipher cipher, TailFiles localRows) {
+  private JournalRepair repair(PayloadCipher cipher, TailFiles localLogTail) {
     var tables = Tables.prepare(session, config.keyspace(), partitionSize);
-    var openTerm = tables.terms().readCurrentTerm();
-    if (openTerm.keyCheck().isPresent()) {
-      requireOwnSwarm(openTerm);
+    var currentTerm = tables.terms().readOpenTermSerial();
+    if (currentTerm.keyCheck().isPresent()) {
+      requireOwnSwarm(currentTerm);
     }
     return new JournalRepair(
-        tables, new KeyspaceScans(session, config.keyspace()), cipher, localRows);
+        tables, new KeyspaceScans(session, config.keyspace()), cipher, localLogTail);
   }
 
-  private void requireOwnSwarm(TermTable.OpenTerm openTerm) {
-    if (openTerm.keyCheck().filter(keyCheck::matches).isEmpty()) {
+  private void requireOwnSwarm(TermTable.OpenTerm currentTerm) {
+    if (currentTerm.keyCheck().filter(keyCheck::matches).isEmpty()) {
       throw new CopyFailedException(
           "keyspace " + config.keyspace() + " belongs to another swarm (expected: this one's)");
     }

@@ -121,7 +121,7 @@ public final class CassandraSessions implements CqlSessionProvider {
               try {
                 var inspector = new ClusterInspector(session, config, outages);
                 if (requireSync) {
-                  inspector.syncRefusal().ifPresent(CassandraSessions::refuse);
+                  inspector.commitLogSyncProblem().ifPresent(CassandraSessions::refuse);
                 }
                 if (isNewSwarm && config.createSchema()) {
                   Schema.create(session, config, Schema.JOURNAL_SCRIPT)

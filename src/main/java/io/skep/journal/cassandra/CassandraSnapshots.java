@@ -40,7 +40,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
     if (!journal.leadership().isReady() || withoutEvents.contains(persistenceId)) {
       return super.loadAsync(persistenceId, criteria).map(this::decrypt, ec());
     }
-    long last = journal.commits().rangeOf(persistenceId).last();
+    long last = journal.commits().sequenceRangeOf(persistenceId).last();
     return last == 0
         ? Future$.MODULE$.successful(Option.empty())
         : super.loadAsync(persistenceId, limitTo(last, criteria)).map(this::decrypt, ec());
@@ -71,7 +71,7 @@ public final class CassandraSnapshots extends CassandraSnapshotStore {
 
   @Override
   public Future<BoxedUnit> saveAsync(SnapshotMetadata metadata, Object snapshot) {
-    if (journal.commits().rangeOf(metadata.persistenceId()).last() == 0) {
+    if (journal.commits().sequenceRangeOf(metadata.persistenceId()).last() == 0) {
       withoutEvents.add(metadata.persistenceId());
     }
     var encryptedBlob =

@@ -95,7 +95,7 @@ public final class CassandraWriteJournal extends AsyncWriteJournal {
   }
 
   private long highestSequenceNr(String persistenceId, long from) {
-    return Math.max(from, journal.commits().rangeOf(persistenceId).last());
+    return Math.max(from, journal.commits().sequenceRangeOf(persistenceId).last());
   }
 
   @Override

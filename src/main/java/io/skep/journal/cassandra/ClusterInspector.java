@@ -32,7 +32,7 @@ record ClusterInspector(CqlSession session, CassandraConfig config, NodeOutages 
   }
 
   /** Why the cluster may acknowledge before syncing, which {@code require-sync} forbids. */
-  Optional<String> syncRefusal() {
+  Optional<String> commitLogSyncProblem() {
     var facts = facts();
     if (facts.nodes().stream().allMatch(node -> node.sync() instanceof Sync.Unreachable)) {
       return Optional.of("No node has said how it syncs its commit log.");

@@ -45,7 +45,7 @@ final class ClusterRiskRules {
       switch (node.sync()) {
         case Sync.Periodic(var period) ->
             periodic.computeIfAbsent(period, key -> new ArrayList<>()).add(node.address());
-        case Sync.Unknown refusal -> unknown.add(refusal);
+        case Sync.Unknown sync -> unknown.add(sync);
         case Sync.BeforeAck _, Sync.Unreachable _ -> {}
       }
     }

@@ -25,7 +25,7 @@ final class CommitTracker {
   }
 
   /** The range of sequence numbers of an entity's committed events. */
-  synchronized EntityRanges.Range rangeOf(String entity) {
+  synchronized EntityRanges.Range sequenceRangeOf(String entity) {
     return ranges.rangeOf(entity);
   }
 

@@ -32,7 +32,7 @@ final class EntityRanges {
 
   /** Adds a committed event; must be called in order. */
   void add(LogRow row) {
-    if (row.isFirstOfTerm()) { // a new leader's marker, of no entity
+    if (row.isTermMarker()) { // a new leader's marker, of no entity
       return;
     }
     long key = key(row.persistenceId());

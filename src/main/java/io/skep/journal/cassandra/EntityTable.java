@@ -78,11 +78,13 @@ final class EntityTable {
 
   /** Deletes an entity's events up to a sequence number. They remain in the swarm-wide log. */
   void delete(String persistenceId, long to) {
-    long before = deletedTo(persistenceId);
-    if (to > before) {
+    long alreadyDeletedTo = deletedTo(persistenceId);
+    if (to > alreadyDeletedTo) {
       session.execute(markDeleted.bind(persistenceId, to));
     }
-    for (long partition = partition(before + 1); partition <= partition(to) + 1; partition++) {
+    for (long partition = partition(alreadyDeletedTo + 1);
+        partition <= partition(to) + 1;
+        partition++) {
       session.execute(deleteRows.bind(persistenceId, partition, to));
     }
   }
@@ -97,7 +99,7 @@ final class EntityTable {
       long to,
       CommitTracker commits,
       Predicate<EntityRow> consumer) {
-    var range = commits.rangeOf(persistenceId);
+    var range = commits.sequenceRangeOf(persistenceId);
     long last = Math.min(to, range.last());
     if (from > last) {
       return;
@@ -117,9 +119,9 @@ final class EntityTable {
           wantsMore[0] = consumer.test(entityRow);
           return wantsMore[0];
         });
-    var loss = wantsMore[0] ? gapCheck.missing(this) : Optional.<LostRows>empty();
-    if (loss.isPresent()) {
-      throw new EventsLostException(loss.get());
+    var missingRange = wantsMore[0] ? gapCheck.missing(this) : Optional.<LostRows>empty();
+    if (missingRange.isPresent()) {
+      throw new EventsLostException(missingRange.get());
     }
   }
 

@@ -140,7 +140,7 @@ public final class JournalRepair implements AutoCloseable {
     }
     // Snapshots may include the effects of the lost events.
     scans.deleteSnapshots();
-    long last = fenceLostRows(inventory, node, now);
+    long last = startTermAfterLoss(inventory, node, now);
     long lastIntactIndex =
         inventory.replaced().stream().mapToLong(loss -> loss.from() - 1).reduce(last, Math::min);
     try (var log = new CassandraEventSource(tables, () -> {})) {
@@ -159,7 +159,7 @@ public final class JournalRepair implements AutoCloseable {
    * Opens a new term after the last complete write, so that rows of the lost events can never
    * become valid again. Returns the index of that write's last event.
    */
-  private long fenceLostRows(LogInventory inventory, String node, Instant now) {
+  private long startTermAfterLoss(LogInventory inventory, String node, Instant now) {
     long last;
     try (var source = new CassandraEventSource(tables, () -> {})) {
       last = source.lastIndex();
@@ -168,7 +168,7 @@ public final class JournalRepair implements AutoCloseable {
       throw new CopyFailedException(
           "the keyspace has no events (expected: a repair with --backup, or 'skep restore')");
     }
-    var openTerm = tables.terms().readCurrentTerm();
+    var openTerm = tables.terms().readOpenTermSerial();
     long term = Math.max(openTerm.term(), inventory.highestTerm()) + 1;
     var processId = UUID.randomUUID();
     LogRefill.requireApplied(

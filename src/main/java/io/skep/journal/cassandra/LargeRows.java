@@ -43,7 +43,7 @@ final class LargeRows {
   private final PreparedStatement select;
 
   /** The sequences that have returned a large page; their hints are read before the first page. */
-  private final Set<RowSequence> largeSeries = ConcurrentHashMap.newKeySet();
+  private final Set<RowSequence> largeSequences = ConcurrentHashMap.newKeySet();
 
   /**
    * A sequence of rows that is read in the order of {@code positionColumn}. Its hints are in {@code
@@ -88,48 +88,48 @@ final class LargeRows {
     Replies.awaitAll(sent);
   }
 
-  private CompletionStage<?> writeHint(RowSequence series, long position, LogRow row) {
-    return session.executeAsync(insert.bind(series.partition(), position, row.size()));
+  private CompletionStage<?> writeHint(RowSequence sequence, long position, LogRow row) {
+    return session.executeAsync(insert.bind(sequence.partition(), position, row.size()));
   }
 
   /** Lazily reads the rows of a query that starts at the given position. */
-  Iterator<Row> read(BoundStatement query, RowSequence series, long from) {
-    var pagedRead = new PagedRead(query, series);
+  Iterator<Row> read(BoundStatement query, RowSequence sequence, long from) {
+    var pagedRead = new PagedRead(query, sequence);
     return Pages.stream(() -> pagedRead.firstPage(from), pagedRead::pageAfter).iterator();
   }
 
   private final class PagedRead {
     private final BoundStatement query;
-    private final RowSequence series;
+    private final RowSequence sequence;
     private final NavigableMap<Long, Integer> hints = new TreeMap<>();
     private long hintsEnd;
     private int maxRowBytes;
     private @Nullable ByteBuffer pagingState;
 
-    PagedRead(BoundStatement query, RowSequence series) {
+    PagedRead(BoundStatement query, RowSequence sequence) {
       this.query = query;
-      this.series = series;
+      this.sequence = sequence;
     }
 
     List<Row> firstPage(long from) {
-      return fetchPage(largeSeries.contains(series) ? pageSize(from) : FIRST_PAGE_ROWS);
+      return fetchPage(largeSequences.contains(sequence) ? pageSize(from) : FIRST_PAGE_ROWS);
     }
 
     List<Row> pageAfter(Row last) {
       return pagingState == null
           ? List.of()
-          : fetchPage(pageSize(last.getLong(series.positionColumn()) + 1));
+          : fetchPage(pageSize(last.getLong(sequence.positionColumn()) + 1));
     }
 
     private int pageSize(long from) {
       if (from + PageSizes.MAX_PAGE_ROWS > hintsEnd) {
         hintsEnd = from + HINT_READ_AHEAD;
         hints.clear();
-        for (var hint : session.execute(select.bind(series.partition(), from, hintsEnd))) {
+        for (var hint : session.execute(select.bind(sequence.partition(), from, hintsEnd))) {
           hints.put(hint.getLong(0), hint.getInt(1));
         }
         if (hints.isEmpty()) {
-          largeSeries.remove(series);
+          largeSequences.remove(sequence);
         }
       }
       return PageSizes.next(from, hints, maxRowBytes);
@@ -147,13 +147,13 @@ final class LargeRows {
       } while (rows.isEmpty() && pagingState != null);
       maxRowBytes = rows.stream().mapToInt(this::bytes).max().orElse(0);
       if (rows.stream().mapToLong(this::bytes).sum() > LogTable.PAGE_BYTES) {
-        largeSeries.add(series);
+        largeSequences.add(sequence);
       }
       return rows;
     }
 
     private int bytes(Row row) {
-      var content = row.getBytesUnsafe(series.contentColumn());
+      var content = row.getBytesUnsafe(sequence.contentColumn());
       return content == null ? 0 : content.remaining();
     }
   }

@@ -66,9 +66,9 @@ final class LogGuard {
             .or(() -> findLoss(tables, check));
     knownLoss.compareAndSet(previousLoss, loss.orElse(null));
     if (loss.isPresent()) {
-      throw report(tables, loss.get());
+      throw reportLoss(tables, loss.get());
     }
-    requireNoReport(tables, check);
+    requireNoLossReport(tables, check);
     needsFullCheck = false;
     lastCheck = System.nanoTime();
     localTail.syncAndTrim();
@@ -84,9 +84,9 @@ final class LogGuard {
     }
     if (loss.isPresent()) {
       recordLoss(loss.get());
-      throw report(tables, loss.get());
+      throw reportLoss(tables, loss.get());
     }
-    requireNoReport(tables, check);
+    requireNoLossReport(tables, check);
   }
 
   private Optional<LostRows> findLoss(Tables tables, LogCheck check) {
@@ -117,7 +117,7 @@ final class LogGuard {
     return gap;
   }
 
-  private EventsLostException report(Tables tables, LostRows loss) {
+  private EventsLostException reportLoss(Tables tables, LostRows loss) {
     var report = new LossReports.Report(loss, managerName);
     if (tables.lossReports().all().stream().noneMatch(other -> other.loss().equals(loss))) {
       tables.lossReports().add(report);
@@ -125,7 +125,7 @@ final class LogGuard {
     return EventsLostException.confirmed(loss, "");
   }
 
-  private void requireNoReport(Tables tables, LogCheck check) {
+  private void requireNoLossReport(Tables tables, LogCheck check) {
     for (var report : tables.lossReports().all()) {
       var remaining = check.remainingLoss(report.loss());
       if (remaining.isPresent()) {

@@ -83,7 +83,7 @@ record LogInventory(
    * saw it with its payload has reported it lost.
    */
   private static boolean needsEntityRow(LogRow row, Tables tables, List<LostRows> reported) {
-    return !row.isFirstOfTerm()
+    return !row.isTermMarker()
         && (!row.isEmptied() || reported.stream().anyMatch(loss -> loss.includes(row)))
         && tables.entities().deletedTo(row.persistenceId()) < row.sequenceNr();
   }

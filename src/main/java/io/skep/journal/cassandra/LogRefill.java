@@ -75,7 +75,7 @@ final class LogRefill {
     for (var source : sources) {
       source.forEach(
           row -> {
-            if (row.isFirstOfTerm()
+            if (row.isTermMarker()
                 && !known.has(row.term())
                 && row.index() <= known.lastIndexOf(row.term())) {
               lost.putIfAbsent(row.term(), row);
@@ -85,7 +85,7 @@ final class LogRefill {
     if (lost.isEmpty()) {
       return;
     }
-    var openTerm = tables.terms().readCurrentTerm();
+    var openTerm = tables.terms().readOpenTermSerial();
     long term = Math.max(openTerm.term(), lost.lastKey());
     requireApplied(
         term == openTerm.term()
@@ -147,7 +147,7 @@ final class LogRefill {
 
   /** Whether history retention has deleted the event since the copy was made. */
   private boolean isDeleted(LogRow row) {
-    return !row.isFirstOfTerm()
+    return !row.isTermMarker()
         && tables.entities().deletedTo(row.persistenceId()) >= row.sequenceNr();
   }
 
@@ -193,7 +193,7 @@ final class LogRefill {
           .entityWriter()
           .write(
               rows.stream()
-                  .filter(row -> !row.isFirstOfTerm() && !(toLog && row.isEmptied()))
+                  .filter(row -> !row.isTermMarker() && !(toLog && row.isEmptied()))
                   .toList());
       if (toLog) {
         tables.log().write(rows.stream().sorted(Comparator.comparingLong(LogRow::index)).toList());

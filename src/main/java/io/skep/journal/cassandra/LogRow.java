@@ -74,11 +74,11 @@ record LogRow(
 
   /** Whether history retention has replaced the payload with its digest. */
   boolean isEmptied() {
-    return !isFirstOfTerm() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
+    return !isTermMarker() && EmptiedPayload.digestIn(payload.bytes()).isPresent();
   }
 
   /** Whether this is a leader's first event, which the journal writes itself, unencrypted. */
-  boolean isFirstOfTerm() {
+  boolean isTermMarker() {
     return payload.serializerId() == TermOpened.SERIALIZER_ID;
   }
 

@@ -123,8 +123,8 @@ final class LogTable {
   List<LogRow> page(long after, int count) {
     var rows = new ArrayList<LogRow>();
     long bytes = 0;
-    for (var all = rows(after + 1, after + count); all.hasNext(); ) {
-      var row = all.next();
+    for (var iterator = rows(after + 1, after + count); iterator.hasNext(); ) {
+      var row = iterator.next();
       if (bytes > PAGE_BYTES && row.index() > rows.getLast().index()) {
         break;
       }

@@ -23,7 +23,7 @@ final class LogTakeover {
   private final Tables tables;
   private final CommitTracker commits;
   private final LogGuard guard;
-  private final PayloadEncryptor sealer;
+  private final PayloadEncryptor encryptor;
   private final UUID processId; // lets this process recognize its own terms
   private final String node; // this manager's name in the TermOpened event
   private final Keyspace keyspace;
@@ -34,14 +34,14 @@ final class LogTakeover {
       Tables tables,
       CommitTracker commits,
       LogGuard guard,
-      PayloadEncryptor sealer,
+      PayloadEncryptor encryptor,
       UUID processId,
       String node,
       Keyspace keyspace) {
     this.tables = tables;
     this.commits = commits;
     this.guard = guard;
-    this.sealer = sealer;
+    this.encryptor = encryptor;
     this.processId = processId;
     this.node = node;
     this.keyspace = keyspace;
@@ -90,7 +90,7 @@ final class LogTakeover {
 
   private void recordTermStart(TermStart termStart) {
     if (!tables.terms().recordStart(termStart.term(), termStart.index(), node, termStart.time())) {
-      throw new WriteFencedException(tables.terms().readCurrentTerm().term());
+      throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
     }
     commits.beginTerm(termStart.term());
   }
@@ -118,7 +118,7 @@ final class LogTakeover {
 
   /** Claims a term above the stored one, unless an earlier attempt did so, and returns it. */
   private long fence(Election elected) {
-    var before = tables.terms().readCurrentTerm();
+    var before = tables.terms().readOpenTermSerial();
     requireOwnSwarm(before);
     if (claimedTerm == 0 || !before.isHeldBy(claimedTerm, processId)) {
       if (elected.isBefore(before.election())) {
@@ -126,9 +126,9 @@ final class LogTakeover {
       }
       long newTerm = Math.max(elected.term(), before.term() + 1);
       claimedTerm = newTerm;
-      if (!tables.terms().claim(before, newTerm, processId, elected, sealer.keyCheck().create())
-          && !tables.terms().readCurrentTerm().isHeldBy(newTerm, processId)) {
-        throw new WriteFencedException(tables.terms().readCurrentTerm().term());
+      if (!tables.terms().claim(before, newTerm, processId, elected, encryptor.keyCheck().create())
+          && !tables.terms().readOpenTermSerial().isHeldBy(newTerm, processId)) {
+        throw new WriteFencedException(tables.terms().readOpenTermSerial().term());
       }
     }
     // The term is now stored on a quorum, so every later quorum read sees it.
@@ -143,7 +143,7 @@ final class LogTakeover {
 
   private void requireOwnSwarm(TermTable.OpenTerm current) {
     // The key check is a known text, encrypted with the key of the swarm that wrote it.
-    if (current.keyCheck().isPresent() && !sealer.keyCheck().matches(current.keyCheck().get())) {
+    if (current.keyCheck().isPresent() && !encryptor.keyCheck().matches(current.keyCheck().get())) {
       throw AnotherSwarmException.wrongKey(keyspace.name());
     }
     if (current.term() == 0 && !keyspace.mayBeEmpty()) {

@@ -27,13 +27,13 @@ import javax.net.ssl.SSLSocket;
 final class NodeTls implements SslEngineFactory {
   private final SSLContext context;
   private final boolean checkHost;
-  private final boolean hasOwnCa;
+  private final boolean hasConfiguredCa;
   private final List<String> contactPoints;
 
   NodeTls(TlsFiles files, List<String> contactPoints) throws IOException {
     this.context = files.context();
     this.checkHost = files.checkHost();
-    this.hasOwnCa = files.trust().isPresent();
+    this.hasConfiguredCa = files.caFile().isPresent();
     this.contactPoints = contactPoints;
   }
 
@@ -82,7 +82,9 @@ final class NodeTls implements SslEngineFactory {
     if (checkHost) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       InetAddress address = node.getAddress();
-      if (hasOwnCa && address != null && expectedHost(node).equals(address.getHostAddress())) {
+      if (hasConfiguredCa
+          && address != null
+          && expectedHost(node).equals(address.getHostAddress())) {
         // The JDK accepts a certificate that matches either the SNI name or the peer host.
         parameters.setServerNames(reverseName(address));
       }

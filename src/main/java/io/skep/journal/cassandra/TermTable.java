@@ -79,7 +79,7 @@ final class TermTable {
   }
 
   /** Reads with serial consistency, which first completes any pending compare-and-set. */
-  OpenTerm readCurrentTerm() {
+  OpenTerm readOpenTermSerial() {
     return readOpenTerm(DefaultConsistencyLevel.SERIAL);
   }
 
@@ -109,7 +109,7 @@ final class TermTable {
   }
 
   /** Tries to claim a new term with compare-and-set; returns whether this call succeeded. */
-  boolean claim(OpenTerm before, long term, UUID opener, Election election, byte[] keyCheck) {
+  boolean claim(OpenTerm expected, long term, UUID opener, Election election, byte[] keyCheck) {
     var bound =
         updateOpenTerm
             .bind(
@@ -123,9 +123,9 @@ final class TermTable {
     return wasApplied(
         session
             .execute(
-                before.equals(OpenTerm.NONE)
+                expected.equals(OpenTerm.NONE)
                     ? bound.setToNull(EXPECTED_TERM_BIND_INDEX)
-                    : bound.setLong(EXPECTED_TERM_BIND_INDEX, before.term()))
+                    : bound.setLong(EXPECTED_TERM_BIND_INDEX, expected.term()))
             .one());
   }
 

@@ -30,7 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
  * trusted. {@code client} is this manager's certificate and key, if Cassandra requires client
  * authentication. With {@code checkHost}, the host name must match Cassandra's certificate.
  */
-public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean checkHost) {
+public record TlsFiles(Optional<Path> caFile, Optional<Client> client, boolean checkHost) {
   private static final char[] NO_PASSWORD = new char[0];
 
   /** A certificate followed by the rest of its chain, and its unencrypted PKCS #8 key. */
@@ -63,8 +63,8 @@ public record TlsFiles(Optional<Path> trust, Optional<Client> client, boolean ch
       var context = SSLContext.getInstance("TLS");
       context.init(
           client.isPresent() ? keyManagers(client.get()).getKeyManagers() : null,
-          trust.isPresent()
-              ? trustManagers(trust.get()).getTrustManagers()
+          caFile.isPresent()
+              ? trustManagers(caFile.get()).getTrustManagers()
               : new TrustManager[] {HostTrustManager.shared()},
           null);
       return context;

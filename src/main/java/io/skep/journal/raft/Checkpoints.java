@@ -109,10 +109,10 @@ final class Checkpoints implements StateMachineStorage {
   }
 
   private void compactAndCreate() {
-    long before = garbageBytes.get();
+    long garbageBefore = garbageBytes.get();
     try {
       store.compact();
-      garbageBytes.addAndGet(-before);
+      garbageBytes.addAndGet(-garbageBefore);
       compactedAtNanos = Math.max(1, System.nanoTime());
     } catch (StoreFailedException | JournalUnavailableException e) {
       LOG.warn("could not compact the store; it stays larger than it need be", e);
@@ -131,22 +131,22 @@ final class Checkpoints implements StateMachineStorage {
 
   /** Creates a checkpoint, unless nothing was applied since the last one. */
   synchronized void create() throws IOException {
-    var target = directory;
-    var before = newest;
+    var parent = directory;
+    var previous = newest;
     long applied = store.state().appliedIndex();
-    if (target == null || applied < 0 || (before != null && before.getIndex() >= applied)) {
+    if (parent == null || applied < 0 || (previous != null && previous.getIndex() >= applied)) {
       return;
     }
-    Files.createDirectories(target);
-    var unfinished = target.resolve(UNFINISHED);
+    Files.createDirectories(parent);
+    var unfinished = parent.resolve(UNFINISHED);
     Directories.delete(unfinished);
     var state = store.checkpoint(unfinished);
     var checkpoint =
-        target.resolve("checkpoint." + state.appliedTerm() + "_" + state.appliedIndex());
+        parent.resolve("checkpoint." + state.appliedTerm() + "_" + state.appliedIndex());
     Directories.move(unfinished, checkpoint);
     newest = new CheckpointSnapshot(checkpoint, state.appliedTerm(), state.appliedIndex());
-    for (var old : listCheckpoints(target)) {
-      if (before != null && old.getIndex() < before.getIndex()) {
+    for (var old : listCheckpoints(parent)) {
+      if (previous != null && old.getIndex() < previous.getIndex()) {
         Directories.delete(old.directory());
       }
     }

@@ -82,7 +82,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
             store,
             threads.checkpoints(),
             config.limits().checkpointBytes(),
-            () -> threads.runOnMain(this::purge));
+            () -> threads.runOnMain(this::purgeRaftLog));
     this.commitNotifier = new CommitNotifier(threads, () -> group);
     var processId = UUID.randomUUID();
     this.groupCommit =
@@ -329,7 +329,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
         .start(newestTerm, isRestart);
   }
 
-  private void purge() {
+  private void purgeRaftLog() {
     var running = group;
     if (running != null) {
       var _ = running.purgeLog().whenComplete((reply, error) -> logPurgeFailure(error));
@@ -368,7 +368,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
       } else if (isFull() && isStopped()) {
         restartIfPossible(running);
       } else if (isFull() && disk.isEnoughToResume()) {
-        resume();
+        resumeWrites();
       }
       if (leaderTerm.leadership().isReady()
           && !disk.isEnough()
@@ -399,7 +399,7 @@ final class JournalServer implements JournalStateMachine.Listener, AutoCloseable
     }
   }
 
-  private void resume() {
+  private void resumeWrites() {
     if (managers.leader().filter(leader -> !leader.equals(config.node())).isPresent()) {
       // Another manager is the leader. This one checks the disk again when it is elected.
       unavailable = null;

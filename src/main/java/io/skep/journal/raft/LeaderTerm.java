@@ -32,7 +32,7 @@ final class LeaderTerm implements AutoCloseable {
   private final GroupCommit groupCommit; // batches this node's writes
   private final EntryApplier applier; // applies committed entries to the store
   private final JournalThreads threads;
-  private final Supplier<@Nullable ManagerGroup> currentMember; // null while Raft is stopped
+  private final Supplier<@Nullable ManagerGroup> localGroup; // null while Raft is stopped
   private final BooleanSupplier mayWrite; // whether there is enough disk space
   private final LeadershipNotifier leadership = new LeadershipNotifier();
   private volatile CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -45,14 +45,14 @@ final class LeaderTerm implements AutoCloseable {
       GroupCommit groupCommit,
       EntryApplier applier,
       JournalThreads threads,
-      Supplier<@Nullable ManagerGroup> currentMember,
+      Supplier<@Nullable ManagerGroup> localGroup,
       BooleanSupplier mayWrite) {
     this.node = node;
     this.processId = processId;
     this.groupCommit = groupCommit;
     this.applier = applier;
     this.threads = threads;
-    this.currentMember = currentMember;
+    this.localGroup = localGroup;
     this.mayWrite = mayWrite;
     this.appliedTerm = applier.state().openTerm();
     leadership.observeTerm(appliedTerm);
@@ -69,7 +69,7 @@ final class LeaderTerm implements AutoCloseable {
 
   /** Called when this member may be the leader. Opens its term on the main thread. */
   void onElected() {
-    threads.runOnMain(this::open);
+    threads.runOnMain(this::openTerm);
   }
 
   /**
@@ -77,13 +77,13 @@ final class LeaderTerm implements AutoCloseable {
    * callback has ended the wrong term. Called periodically on the main thread.
    */
   void openTermIfOverdue() {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group != null
         && !leadership.isReady()
         && System.nanoTime() - lastAttemptNanos > OPEN_TIMEOUT_NANOS
         && group.isLeaderReady()) {
       LOG.warn("this member is the leader but has no open term; opening it again");
-      open();
+      openTerm();
     }
   }
 
@@ -116,14 +116,14 @@ final class LeaderTerm implements AutoCloseable {
     }
   }
 
-  private void open() {
-    var group = currentMember.get();
+  private void openTerm() {
+    var group = localGroup.get();
     if (group == null || !group.isLeaderReady()) {
       return;
     }
     long term;
     try {
-      term = group.term();
+      term = group.currentTerm();
     } catch (IOException e) {
       LOG.warn("the Raft member ended before its term could be opened", e);
       return;
@@ -160,12 +160,12 @@ final class LeaderTerm implements AutoCloseable {
       endUnlessLeading();
     } else {
       LOG.warn("term {} could not be opened: {}", term, outcomes, error);
-      var _ = threads.main().schedule(this::open, RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = threads.main().schedule(this::openTerm, RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
   private void endUnlessLeading() {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (leadership.isReady()
         && (group == null || !group.isLeaderReady() || !isTermOf(group, leadership.term()))) {
       groupCommit.holdWrites();
@@ -175,7 +175,7 @@ final class LeaderTerm implements AutoCloseable {
 
   private static boolean isTermOf(ManagerGroup group, long term) {
     try {
-      return group.term() == term;
+      return group.currentTerm() == term;
     } catch (IOException stopped) {
       return false;
     }

@@ -95,10 +95,12 @@ public final class RaftEventSource implements EventSource {
 
   @Override
   public List<CopiedEvent> readAfter(long index) {
-    return store.eventsAfter(index, PAGE_SIZE).stream().map(RaftEventSource::event).toList();
+    return store.eventsAfter(index, PAGE_SIZE).stream()
+        .map(RaftEventSource::toCopiedEvent)
+        .toList();
   }
 
-  private static CopiedEvent event(EventStore.IndexedRow indexed) {
+  private static CopiedEvent toCopiedEvent(EventStore.IndexedRow indexed) {
     var row = indexed.row();
     var payload = row.body().payload();
     return new CopiedEvent(

@@ -51,36 +51,36 @@ public final class RaftEventTarget implements EventTarget {
 
   @Override
   public void startAt(LogStart start) {
-    try (var change = store.newBatch()) {
-      change.commit(store.state().withArchiveBoundary(start)); // earlier events are in an archive
+    try (var batch = store.newBatch()) {
+      batch.commit(store.state().withArchiveBoundary(start)); // earlier events are in an archive
     }
   }
 
   @Override
   public void add(List<CopiedEvent> events) {
-    try (var change = store.newBatch()) {
+    try (var batch = store.newBatch()) {
       var state = store.state();
       for (var event : events) {
-        change.putEvent(event.index(), row(event));
-        var previousHead = change.heads().computeIfAbsent(event.persistenceId(), store::head);
-        boolean followsGap =
+        batch.putEvent(event.index(), row(event));
+        var previousHead = batch.heads().computeIfAbsent(event.persistenceId(), store::head);
+        boolean skipsArchivedEvents =
             state.archiveBoundary().index() > 0
                 && event.sequenceNr() > previousHead.highestSequenceNr() + 1;
         var entityHead =
-            (followsGap ? previousHead.withArchivedEvents() : previousHead)
+            (skipsArchivedEvents ? previousHead.withArchivedEvents() : previousHead)
                 .withHighestSequenceNr(event.sequenceNr());
         // Recovery skips emptied events (content erased by retention) if it skips all earlier ones.
         if (event.isEmptied() && event.sequenceNr() == entityHead.deletedTo() + 1) {
-          change.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
+          batch.hideEvents(event.persistenceId(), event.sequenceNr(), event.sequenceNr());
           entityHead = entityHead.withDeletedTo(event.sequenceNr());
         }
-        change.putHead(event.persistenceId(), entityHead);
+        batch.putHead(event.persistenceId(), entityHead);
         state = state.withLastEvent(event.index());
         if (event.opensTerm()) {
           state = state.withOpenTerm(event.term(), StoreState.EMPTY.leaderProcessId());
         }
       }
-      change.commit(state);
+      batch.commit(state);
     }
   }
 
@@ -110,8 +110,8 @@ public final class RaftEventTarget implements EventTarget {
   @Override
   public void complete() throws IOException {
     var state = store.state();
-    try (var change = store.newBatch()) {
-      change.commit(state.withApplied(state.openTerm(), state.lastEventIndex()));
+    try (var batch = store.newBatch()) {
+      batch.commit(state.withApplied(state.openTerm(), state.lastEventIndex()));
     }
     var groupDir = GroupConfig.standalone(journalDir.resolve("raft"), node).groupDir();
     // "sm" is Ratis's directory for the state machine.

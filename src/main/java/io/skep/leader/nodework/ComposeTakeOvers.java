@@ -55,7 +55,7 @@ public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.C
     return view.shared()
         .deployments()
         .get(id)
-        .filter(it -> !it.state().hasEnded() && it.changes().hasContainers())
+        .filter(it -> !it.state().hasEnded() && it.changes().changesComposeContainers())
         .map(_ -> new ComposeTakeover(Rollout.of(view, id, term.clock().instant(), term.limits())));
   }
 

@@ -114,11 +114,11 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
   }
 
   private boolean hasImage(NodeId node, PinnedImage image) {
-    return new AgentAnswer.Pulled(true).equals(retain(node, image, "").answer());
+    return new AgentAnswer.Pulled(true).equals(keepImageOn(node, image, "").answer());
   }
 
   /** Asks the node to keep the image if present. A non-empty failure fails tasks that await it. */
-  Reply<AgentAnswer.Pulled> retain(NodeId node, PinnedImage image, String failure) {
+  Reply<AgentAnswer.Pulled> keepImageOn(NodeId node, PinnedImage image, String failure) {
     return nodes.ask(node, new AgentQuestion.KeepImage(image, failure), REPLY_TIMEOUT);
   }
 
@@ -136,7 +136,7 @@ record ImageDistributor(NodeJob job, NodeClient nodes) {
         }
         case Step.Pause _ -> job.sleep(RETRY_DELAY);
         case Step.Query(List<NodeId> targets) ->
-            job.inParallel(targets, node -> retain(node, image, ""))
+            job.inParallel(targets, node -> keepImageOn(node, image, ""))
                 .forEach(
                     (node, reply) -> {
                       if (reply.answer() != null) {

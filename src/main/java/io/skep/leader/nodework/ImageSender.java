@@ -95,7 +95,8 @@ public final class ImageSender implements NodeWork<ImageNeed> {
                               .service(planned.id(), planned.command(), meta)));
       case ImageNeed.OfTasks it -> {
         var _ =
-            distributor.retain(it.node(), it.image(), error); // An error fails the waiting tasks.
+            distributor.keepImageOn(
+                it.node(), it.image(), error); // An error fails the waiting tasks.
       }
       case ImageNeed.OfService _ -> {
         if (!error.isEmpty()) {

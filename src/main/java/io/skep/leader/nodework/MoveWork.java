@@ -139,7 +139,9 @@ final class MoveWork {
           ensureImages(steps)
               .orElseGet(
                   () ->
-                      LivePasses.needsAnother(bytesPerPass) ? copy(steps, false) : prepare(steps));
+                      LivePasses.needsAnother(bytesPerPass)
+                          ? copy(steps, false)
+                          : checkBeforeStop(steps));
       case MoveStep.RenameCopies(NodeId node) ->
           request(
               steps,
@@ -157,13 +159,13 @@ final class MoveWork {
               steps,
               node,
               new AgentQuestion.DiscardVolumes(
-                  steps.currentPartName(), lastEventIndex, unconfirmedVolumes(steps)),
+                  steps.currentPartName(), lastEventIndex, copiesToKeep(steps)),
               kept -> new MoveEvent.CopyDiscarded(part, kept));
     };
   }
 
   /** Returns the volumes whose copies must survive an abort, as the source may lack their data. */
-  private List<String> unconfirmedVolumes(MoveSteps steps) {
+  private List<String> copiesToKeep(MoveSteps steps) {
     List<String> volumes = steps.move().currentPart().volumes();
     AgentAnswer.Surveyed source = survey(steps.move().spec().from().id(), volumes).answer();
     return steps.copiesToKeep(source == null ? null : source.survey());
@@ -183,7 +185,7 @@ final class MoveWork {
    */
   private Optional<MoveStep> ensureImages(MoveSteps steps) {
     MoveSpec.Host to = steps.move().currentPart().to();
-    return steps.tasks().stream()
+    return steps.movingTasks().stream()
         .map(
             task ->
                 new ImageDistributor(job, nodes)
@@ -223,8 +225,8 @@ final class MoveWork {
     }
     clearFailure();
     bytesPerPass.add(outcome.sent());
-    MoveSteps after = currentSteps();
-    return finalPass && after != null && isCurrent(after) ? after.afterFinalCopy() : null;
+    MoveSteps latest = currentSteps();
+    return finalPass && latest != null && isCurrent(latest) ? latest.afterFinalCopy() : null;
   }
 
   /** Whether work may go on: the move has no new event, and no command such as an abort is due. */
@@ -235,12 +237,12 @@ final class MoveWork {
   }
 
   /** Checks that the tasks can run on the target node, before they stop on the source node. */
-  private @Nullable MoveStep prepare(MoveSteps steps) {
+  private @Nullable MoveStep checkBeforeStop(MoveSteps steps) {
     Part part = steps.move().currentPart();
     Reply<AgentAnswer.Surveyed> source = survey(steps.move().spec().from().id(), part.volumes());
     Reply<AgentAnswer.Surveyed> target = survey(part.to().id(), part.volumes());
-    MoveSteps after = currentSteps();
-    if (after == null || !isCurrent(after)) {
+    MoveSteps latest = currentSteps();
+    if (latest == null || !isCurrent(latest)) {
       return null;
     }
     if (source.answer() == null) {
@@ -250,7 +252,7 @@ final class MoveWork {
       return onFailure(steps, part.to().hostname() + ": " + target.error(), false);
     }
     bytesPerPass.clear(); // If the move has to wait, the data may change, so copy again.
-    return after.afterLiveCopy(source.answer().survey(), target.answer().survey());
+    return latest.afterLiveCopy(source.answer().survey(), target.answer().survey());
   }
 
   private MoveStep request(
@@ -284,8 +286,8 @@ final class MoveWork {
       LOG.warn("move {}: {}", id, reason);
     }
     job.progress().setProblem(progressKey, reason);
-    MoveSteps after = currentSteps();
-    return after == null || !isCurrent(after)
+    MoveSteps latest = currentSteps();
+    return latest == null || !isCurrent(latest)
         ? new MoveStep.Wait("")
         : steps.afterFailure(reason, permanent, Duration.between(failingSince, now));
   }

@@ -103,9 +103,9 @@ public final class NodeClient {
           default -> "it gives no usable answer";
         };
     // A retry is worthwhile until the node has been silent for its timeout.
-    Duration allowed =
+    Duration retryFor =
         node(id).map(node -> retryTimeout(node, answer == null)).orElse(Duration.ZERO);
-    return new Reply<>(null, error, silentFor(id).compareTo(allowed) < 0);
+    return new Reply<>(null, error, silentFor(id).compareTo(retryFor) < 0);
   }
 
   private static Duration retryTimeout(Node node, boolean isSlow) {

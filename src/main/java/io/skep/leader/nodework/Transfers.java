@@ -73,30 +73,30 @@ public record Transfers(NodeJob job, NodeClient nodes) {
     String cancelReason = "";
     // Poll until both ends finish, one has a data or disk error, or the grace polls run out.
     while (both.stream().anyMatch(end -> !end.state.ended())
-        && both.stream().noneMatch(Endpoint::isAtFault)
+        && both.stream().noneMatch(Endpoint::hasDataError)
         && (both.stream().noneMatch(Endpoint::hasFailed) || gracePolls-- > 0)
         && cancelReason.isEmpty()) {
       var _ = job.join(CompletableFuture.allOf(sender.poll(), receiver.poll()));
       Transferred progress = sender.state.total() > 0 ? sender.state : receiver.state;
       cancelReason =
           listener.onProgress(progress.done(), progress.total()) ? "" : NodeClient.CANCELLED;
-      if (sender.isSilent() || receiver.isSilent()) {
+      if (sender.missedReply() || receiver.missedReply()) {
         job.sleep(NodeClient.RETRY_INTERVAL);
       }
     }
     if (cancelReason.isEmpty()) {
       both.stream()
-          .filter(Endpoint::isSilent)
+          .filter(Endpoint::missedReply)
           .forEach(
               Endpoint::markFailed); // An end without a reply probably caused the other's error.
     }
     boolean ended = both.stream().allMatch(end -> end.state.ended());
-    both.stream().filter(end -> !end.state.ended() || end.isSilent()).forEach(Endpoint::cancel);
+    both.stream().filter(end -> !end.state.ended() || end.missedReply()).forEach(Endpoint::cancel);
     long sent = sender.state.sent();
     return both.stream()
         .filter(Endpoint::hasFailed)
-        .min(Comparator.comparingInt(end -> end.isAtFault() ? 0 : end.isSilent() ? 1 : 2))
-        .map(end -> new Outcome(sent, end.errorMessage(), end.isAtFault() ? end.node : null))
+        .min(Comparator.comparingInt(end -> end.hasDataError() ? 0 : end.missedReply() ? 1 : 2))
+        .map(end -> new Outcome(sent, end.errorMessage(), end.hasDataError() ? end.node : null))
         .orElse(new Outcome(sent, ended ? "" : cancelReason, null));
   }
 
@@ -162,7 +162,7 @@ public record Transfers(NodeJob job, NodeClient nodes) {
       state = new Transferred(state.done(), state.total(), state.sent(), true, requestError, true);
     }
 
-    boolean isSilent() {
+    boolean missedReply() {
       return !requestError.isEmpty();
     }
 
@@ -175,7 +175,7 @@ public record Transfers(NodeJob job, NodeClient nodes) {
       return !state.error().isEmpty();
     }
 
-    boolean isAtFault() {
+    boolean hasDataError() {
       return hasFailed() && !state.passing(); // "passing": transient, not caused by data or disk
     }
 

@@ -39,7 +39,8 @@ public final class CertificateIssuer {
   /** Returns the PEM chain. Fails with {@link ControlException}, 503 if a retry may succeed. */
   public CompletionStage<String> sign(Cluster cluster, String csrPem, Identity identity) {
     List<String> urls =
-        ExternalCaClients.urls(cluster.spec().caConfig(), signingRoot(cluster), root(cluster));
+        ExternalCaClients.urls(
+            cluster.spec().caConfig(), signingRoot(cluster), currentRoot(cluster));
     if (urls.isEmpty()) {
       return CompletableFuture.completedFuture(signLocally(cluster, csrPem, identity));
     }
@@ -65,7 +66,7 @@ public final class CertificateIssuer {
               return key == null
                   ? CompletableFuture.failedStage(failure)
                   : CompletableFuture.completedStage(
-                      CertificateAuthority.of(root(cluster), secretCipher.decrypt(key))
+                      CertificateAuthority.of(currentRoot(cluster), secretCipher.decrypt(key))
                           .sign(
                               csrPem,
                               identity,
@@ -74,14 +75,14 @@ public final class CertificateIssuer {
             });
   }
 
-  private static String root(Cluster cluster) {
+  private static String currentRoot(Cluster cluster) {
     return String.valueOf(cluster.tlsInfo().trustRoot());
   }
 
   /** During a root rotation, the new root signs; it is cross-signed by the old one. */
   private static String signingRoot(Cluster cluster) {
     RootRotation rotation = cluster.rotation();
-    return rotation == null ? root(cluster) : String.valueOf(rotation.tlsInfo().trustRoot());
+    return rotation == null ? currentRoot(cluster) : String.valueOf(rotation.tlsInfo().trustRoot());
   }
 
   private static String intermediates(Cluster cluster) {
@@ -92,11 +93,13 @@ public final class CertificateIssuer {
   private String signExternally(
       Cluster cluster, List<String> urls, String csrPem, Identity identity) {
     String roots =
-        cluster.rotation() == null ? root(cluster) : root(cluster) + signingRoot(cluster);
+        cluster.rotation() == null
+            ? currentRoot(cluster)
+            : currentRoot(cluster) + signingRoot(cluster);
     try {
       return externalCas
           .clientFor(urls, roots)
-          .sign(csrPem, identity, intermediates(cluster), root(cluster));
+          .sign(csrPem, identity, intermediates(cluster), currentRoot(cluster));
     } catch (SignerUnavailable e) {
       throw new ControlException(
           503, "rpc error: code = Unavailable desc = external CA: " + e.getMessage());

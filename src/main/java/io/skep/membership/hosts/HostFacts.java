@@ -37,9 +37,9 @@ public record HostFacts(String userAndHost, Map<String, List<String>> values) {
     values = Map.copyOf(values);
   }
 
-  public static HostFacts parse(String login, String lines) {
+  public static HostFacts parse(String userAndHost, String lines) {
     return new HostFacts(
-        login,
+        userAndHost,
         lines
             .lines()
             .map(line -> line.split(" ", 2))

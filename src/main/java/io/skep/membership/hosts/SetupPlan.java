@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * current state of the hosts and the swarm, so a rerun after an interruption plans only the rest.
  *
  * @param steps one for each host, in the order of the joins
- * @param removals the lost nodes, which are removed first
+ * @param lostNodes the lost nodes, which are removed first
  * @param promotions the workers of the swarm that become managers
  * @param encrypts whether the swarm's networks are encrypted by default
  * @param refusals the errors that prevent any change; empty if the plan can be carried out
  */
 public record SetupPlan(
     List<Step> steps,
-    List<ListedNode> removals,
+    List<ListedNode> lostNodes,
     List<ListedNode> promotions,
     boolean encrypts,
     List<String> notes,

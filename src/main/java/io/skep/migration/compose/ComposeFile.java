@@ -65,7 +65,7 @@ public final class ComposeFile implements ComposeService.Declarations {
                   document.put("version", "3.13"); // Only if needed: older clients reject 3.13.
                 }
                 translated
-                    .lostFields()
+                    .untranslatedFields()
                     .forEach(
                         field ->
                             notes.add("service " + name + ": a Compose file cannot have " + field));

@@ -80,17 +80,17 @@ final class ComposeService {
         || service.path("networks").valueStream().anyMatch(each -> each.has("driver_opts"));
   }
 
-  List<String> lostFields() {
-    return lostFields("", remaining).toList();
+  List<String> untranslatedFields() {
+    return untranslatedFields("", remaining).toList();
   }
 
-  private static Stream<String> lostFields(String path, JsonNode value) {
+  private static Stream<String> untranslatedFields(String path, JsonNode value) {
     if (value.isContainerNode()) {
       return value.isArray()
-          ? value.valueStream().flatMap(each -> lostFields(path, each)).distinct()
+          ? value.valueStream().flatMap(each -> untranslatedFields(path, each)).distinct()
           : value
               .propertyStream()
-              .flatMap(each -> lostFields(path + "/" + each.getKey(), each.getValue()));
+              .flatMap(each -> untranslatedFields(path + "/" + each.getKey(), each.getValue()));
     }
     return Set.of("", "null", "false", "0", "default").contains(value.asText())
             || IMPLIED_FIELDS.matcher(path).matches()
@@ -100,7 +100,7 @@ final class ComposeService {
 
   private void translateContainer(JsonNode from) {
     if (from.at("/Healthcheck/StartInterval").asLong() == 0) {
-      take(from, "Healthcheck/StartInterval"); // 0 is the default, and needs no format 3.13.
+      removeField(from, "Healthcheck/StartInterval"); // 0 is the default, and needs no format 3.13.
     }
     // OomScoreAdj is not translated: Docker's client (28.2) accepts oom_score_adj, but drops it.
     moveFields(
@@ -135,14 +135,14 @@ final class ComposeService {
         "Healthcheck/Timeout=healthcheck/timeout",
         "Healthcheck/StartPeriod=healthcheck/start_period",
         "Healthcheck/StartInterval=healthcheck/start_interval");
-    for (JsonNode line : take(from, "Hosts")) {
+    for (JsonNode line : removeField(from, "Hosts")) {
       String[] hostsEntry = line.asText().split("\\s+");
       Stream.of(hostsEntry)
           .skip(1)
           .forEach(
               name -> service.withArrayProperty("extra_hosts").add(name + ":" + hostsEntry[0]));
     }
-    for (JsonNode limit : take(from, "Ulimits")) {
+    for (JsonNode limit : removeField(from, "Ulimits")) {
       moveFields(
           limit,
           service.withObjectProperty("ulimits").putObject(limit.path("Name").asText()),
@@ -158,7 +158,7 @@ final class ComposeService {
           service.withObjectProperty("networks").putObject(declarations.network(attachment)),
           "Aliases=aliases",
           "DriverOpts=driver_opts");
-      take(attachment, "Target");
+      removeField(attachment, "Target");
     }
     for (JsonNode mount : container.path("Mounts")) {
       ObjectNode to = service.withArrayProperty("volumes").addObject();
@@ -185,7 +185,9 @@ final class ComposeService {
         .forEach(
             each ->
                 addFileReference(
-                    each, "secrets", declarations.secret(take(each, "SecretName").asText())));
+                    each,
+                    "secrets",
+                    declarations.secret(removeField(each, "SecretName").asText())));
     container
         .path("Configs")
         .valueStream()
@@ -193,7 +195,9 @@ final class ComposeService {
         .forEach(
             each ->
                 addFileReference(
-                    each, "configs", declarations.config(take(each, "ConfigName").asText())));
+                    each,
+                    "configs",
+                    declarations.config(removeField(each, "ConfigName").asText())));
   }
 
   private void addFileReference(JsonNode reference, String kind, String source) {
@@ -214,7 +218,7 @@ final class ComposeService {
                 to.put("mode", mode.replace("Job", "-job").toLowerCase(Locale.ROOT)));
     JsonNode job = remaining.at("/Mode/ReplicatedJob");
     if (job.path("MaxConcurrent").equals(job.path("TotalCompletions"))) {
-      take(job, "MaxConcurrent");
+      removeField(job, "MaxConcurrent");
     }
     moveFields(
         remaining,
@@ -307,7 +311,7 @@ final class ComposeService {
       JsonNode from, ObjectNode to, UnaryOperator<JsonNode> convert, String... fields) {
     for (String field : fields) {
       String[] paths = field.split("=");
-      JsonNode value = take(from, paths[0]);
+      JsonNode value = removeField(from, paths[0]);
       if (value instanceof ObjectNode map) { // drop the labels and options that Docker or Skep adds
         map.remove(
             List.of(
@@ -325,7 +329,7 @@ final class ComposeService {
     }
   }
 
-  private static JsonNode take(JsonNode from, String path) {
+  private static JsonNode removeField(JsonNode from, String path) {
     JsonPointer pointer = JsonPointer.compile("/" + path);
     JsonNode value = from.at(pointer);
     if (from.at(pointer.head()) instanceof ObjectNode parent) {

@@ -56,7 +56,7 @@ public record VolumeRecord(
       secondWriters = List.copyOf(secondWriters);
     }
 
-    public static Content of(CopyState state) {
+    public static Content unreported(CopyState state) {
       return new Content("", state, "", List.of(), List.of());
     }
 
@@ -104,7 +104,16 @@ public record VolumeRecord(
 
   public static VolumeRecord of(String name, DataHost host) {
     return new VolumeRecord(
-        name, host, "", Content.of(CopyState.UNKNOWN), List.of(), Map.of(), 0, 0, null, null);
+        name,
+        host,
+        "",
+        Content.unreported(CopyState.UNKNOWN),
+        List.of(),
+        Map.of(),
+        0,
+        0,
+        null,
+        null);
   }
 
   public CopyState state() {
@@ -160,7 +169,7 @@ public record VolumeRecord(
         next,
         host,
         name,
-        Content.of(CopyState.FILLED),
+        Content.unreported(CopyState.FILLED),
         users,
         owner,
         currentSince,

@@ -29,7 +29,7 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
   /** Like {@link #serviceName}, but also returns the service of a {@code skep run} container. */
   public String ownerServiceName() {
     return container.equals(label("com.docker.swarm.task.name"))
-        ? OneOffNames.originName(label("com.docker.swarm.service.name"))
+        ? OneOffNames.realServiceName(label("com.docker.swarm.service.name"))
         : "";
   }
 

@@ -46,11 +46,11 @@ final class CredentialPatterns {
           Pattern.compile(
               "\\bcurl (?:[^;|&\\n]{0,300}? )??(?:-[a-zA-Z]{0,8}u|--user|--proxy-user)"
                   + "[ =]?[^\\s:]{1,200}+:([^\\s\"']++)"),
-          option("mysql\\w*+|mariadb[\\w-]*+", "-p"),
-          option("(?:redis|valkey|keydb)-cli", "-a ++"),
-          option("sshpass|mongo\\w*+|login|cqlsh", "-p ++"),
-          option("sqlcmd|mosquitto_[ps]ub", "-P ++"),
-          option("ldap(?:search|add|modify|whoami)", "-w ++"));
+          programOption("mysql\\w*+|mariadb[\\w-]*+", "-p"),
+          programOption("(?:redis|valkey|keydb)-cli", "-a ++"),
+          programOption("sshpass|mongo\\w*+|login|cqlsh", "-p ++"),
+          programOption("sqlcmd|mosquitto_[ps]ub", "-P ++"),
+          programOption("ldap(?:search|add|modify|whoami)", "-w ++"));
 
   /** In the next four patterns, group 1 is a name, and any further groups hold its value. */
   private static final Pattern ASSIGNMENT = Pattern.compile(NAME + " ?=(?!=)");
@@ -87,7 +87,7 @@ final class CredentialPatterns {
     this.text = text;
   }
 
-  private static Pattern option(String programs, String option) {
+  private static Pattern programOption(String programs, String option) {
     return Pattern.compile("\\b(?:" + programs + ") (?:[^;|&\\n]{0,300}? )??" + option + WORD);
   }
 
@@ -152,18 +152,18 @@ final class CredentialPatterns {
   /** Marks URL passwords. They end at the last {@code @}, because people do not encode them. */
   private void markUrlUserInfo() {
     for (Matcher url = AUTHORITY.matcher(text); url.find(); ) {
-      String rest = url.group(1);
-      int query = rest.indexOf('?', Math.max(0, rest.indexOf('@')));
-      int at = rest.lastIndexOf('@', query < 0 ? rest.length() : query);
-      int colon = rest.indexOf(':');
+      String afterScheme = url.group(1);
+      int query = afterScheme.indexOf('?', Math.max(0, afterScheme.indexOf('@')));
+      int atSign = afterScheme.lastIndexOf('@', query < 0 ? afterScheme.length() : query);
+      int colon = afterScheme.indexOf(':');
       // No user info: there is no @, or it comes after the host.
-      if (at < 0 || HOST_AND_PORT.matcher(rest).lookingAt()) {
+      if (atSign < 0 || HOST_AND_PORT.matcher(afterScheme).lookingAt()) {
         continue;
       }
-      if (colon >= 0 && colon < at) {
-        mark(url.start(1) + colon + 1, url.start(1) + at);
-      } else if (at > MAX_USER_LENGTH) {
-        mark(url.start(1), url.start(1) + at); // A long user name is a token.
+      if (colon >= 0 && colon < atSign) {
+        mark(url.start(1) + colon + 1, url.start(1) + atSign);
+      } else if (atSign > MAX_USER_LENGTH) {
+        mark(url.start(1), url.start(1) + atSign); // A long user name is a token.
       }
     }
   }

@@ -44,7 +44,7 @@ public record CleanupRule(int highPercent, int lowPercent) {
   }
 
   /** Returns the next image to remove; empty if the cleanup is finished. */
-  public Optional<Candidate> next(
+  public Optional<Candidate> nextToRemove(
       DiskUse disk, long requiredFreeBytes, Collection<Candidate> candidates, Set<String> needed) {
     return disk.percent() < lowPercent && disk.available() >= requiredFreeBytes
         ? Optional.empty()

@@ -27,7 +27,7 @@ public record FoundImage(
   }
 
   /** Estimates when the image was given its name: the later of its build and its last tagging. */
-  public long namedAtMillis() {
+  public long builtOrTaggedAt() {
     return Math.max(created, tagged);
   }
 }

@@ -50,7 +50,7 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
         : Optional.empty();
   }
 
-  public static Optional<PinnedImage> in(@Nullable TaskSpec task) {
+  public static Optional<PinnedImage> ofTask(@Nullable TaskSpec task) {
     return Optional.ofNullable(task)
         .map(TaskSpec::containerSpec)
         .map(ContainerSpec::image)

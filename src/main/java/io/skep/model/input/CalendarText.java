@@ -83,24 +83,24 @@ record CalendarText(Instant now, Instant latest, ZoneId zone) {
 
   private static String toNumericDate(String text) {
     for (Pattern pattern : new Pattern[] {DATE_COMMAND, HTTP_DATE}) {
-      Matcher named = pattern.matcher(text);
-      if (named.matches()) {
+      Matcher match = pattern.matcher(text);
+      if (match.matches()) {
         LocalDate day =
             LocalDate.of(
-                Integer.parseInt(named.group("y")),
-                findByPrefix(Month.values(), named.group("m")),
-                Integer.parseInt(named.group("d")));
-        return day + " " + named.group("rest");
+                Integer.parseInt(match.group("y")),
+                findByPrefix(Month.values(), match.group("m")),
+                Integer.parseInt(match.group("d")));
+        return day + " " + match.group("rest");
       }
     }
     return COMPACT.matcher(text).replaceFirst("$1-$2-$3T$4:$5:$6");
   }
 
-  private static <T extends Enum<T>> T findByPrefix(T[] all, String start) {
+  private static <T extends Enum<T>> T findByPrefix(T[] all, String prefix) {
     return Arrays.stream(all)
-        .filter(each -> each.name().startsWith(start.toUpperCase(Locale.ROOT)))
+        .filter(each -> each.name().startsWith(prefix.toUpperCase(Locale.ROOT)))
         .findFirst()
-        .orElseThrow(() -> new DateTimeException(start));
+        .orElseThrow(() -> new DateTimeException(prefix));
   }
 
   private static boolean hasDateOrTime(Matcher match) {

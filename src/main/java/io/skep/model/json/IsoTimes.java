@@ -40,14 +40,14 @@ public final class IsoTimes {
       return time.toString();
     }
     int nanos = time.getNano();
-    LocalDateTime at = LocalDateTime.ofEpochSecond(time.getEpochSecond(), nanos, ZoneOffset.UTC);
+    LocalDateTime utc = LocalDateTime.ofEpochSecond(time.getEpochSecond(), nanos, ZoneOffset.UTC);
     char[] text = (TEMPLATE + "Z").toCharArray();
-    putDigits(text, 4, at.getYear());
-    putDigits(text, 7, at.getMonthValue());
-    putDigits(text, 10, at.getDayOfMonth());
-    putDigits(text, 13, at.getHour());
-    putDigits(text, 16, at.getMinute());
-    putDigits(text, SECONDS_END, at.getSecond());
+    putDigits(text, 4, utc.getYear());
+    putDigits(text, 7, utc.getMonthValue());
+    putDigits(text, 10, utc.getDayOfMonth());
+    putDigits(text, 13, utc.getHour());
+    putDigits(text, 16, utc.getMinute());
+    putDigits(text, SECONDS_END, utc.getSecond());
     putDigits(text, TEMPLATE.length(), nanos);
     int end = nanos == 0 ? SECONDS_END : nanos % 1_000_000 == 0 ? 23 : nanos % 1_000 == 0 ? 26 : 29;
     text[end] = 'Z';
@@ -66,22 +66,22 @@ public final class IsoTimes {
     if (end < SECONDS_END || end > TEMPLATE.length() || text.charAt(end) != 'Z') {
       return Optional.empty();
     }
-    char[] full = TEMPLATE.toCharArray();
+    char[] padded = TEMPLATE.toCharArray();
     for (int at = 0; at < end; at++) {
       char given = text.charAt(at);
-      if (full[at] == '0' ? given < '0' || given > '9' : given != full[at]) {
+      if (padded[at] == '0' ? given < '0' || given > '9' : given != padded[at]) {
         return Optional.empty();
       }
-      full[at] = given;
+      padded[at] = given;
     }
     try {
       return Optional.of(
-          LocalDate.of(number(full, 0, 4), number(full, 5, 7), number(full, 8, 10))
+          LocalDate.of(number(padded, 0, 4), number(padded, 5, 7), number(padded, 8, 10))
               .atTime(
-                  number(full, 11, 13),
-                  number(full, 14, 16),
-                  number(full, 17, 19),
-                  number(full, 20, 29))
+                  number(padded, 11, 13),
+                  number(padded, 14, 16),
+                  number(padded, 17, 19),
+                  number(padded, 20, 29))
               .toInstant(ZoneOffset.UTC));
     } catch (DateTimeException invalid) {
       return Optional.empty();

@@ -38,7 +38,7 @@ public final class ServiceLimits {
                 change.check(
                     Limit.SWARM_MEMORY,
                     "estimated bytes of the spec times its tasks",
-                    each -> memory(each, slotCount(each))));
+                    each -> heapEstimate(each, slotCount(each))));
   }
 
   private record Change(Limits limits, @Nullable ServiceSpec before, ServiceSpec spec) {
@@ -67,7 +67,7 @@ public final class ServiceLimits {
                     : limits.check(
                         Limit.SWARM_MEMORY,
                         "estimated bytes of the spec times its tasks",
-                        memory(spec, tasks)));
+                        heapEstimate(spec, tasks)));
   }
 
   /** Returns the number of replicas or job completions ("slots"); 0 for a global service. */
@@ -80,7 +80,7 @@ public final class ServiceLimits {
     return job == null ? replicas(spec) : Math.min(concurrent(job), completions(spec));
   }
 
-  private static long memory(ServiceSpec spec, long tasks) {
+  private static long heapEstimate(ServiceSpec spec, long tasks) {
     return Demand.ofService(Size.of(spec), tasks).memory(); // on a manager
   }
 

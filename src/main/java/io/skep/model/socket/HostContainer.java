@@ -33,13 +33,13 @@ public record HostContainer(
   }
 
   /** Returns the name that its Compose service would have in a stack named after the project. */
-  public String nameInStack() {
+  public String stackServiceName() {
     return ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE));
   }
 
   /** Whether Compose created this container, by that time, for what became this stack service. */
   public boolean isPredecessorOf(String service, Instant time) {
-    return isFromComposeUp() && nameInStack().equals(service) && !created.isAfter(time);
+    return isFromComposeUp() && stackServiceName().equals(service) && !created.isAfter(time);
   }
 
   /** Whether this is a task's container with this slot name or Compose-style name. */

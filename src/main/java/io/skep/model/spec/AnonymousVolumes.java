@@ -38,11 +38,11 @@ public final class AnonymousVolumes {
 
   private AnonymousVolumes() {}
 
-  public static boolean areKept(@Nullable Map<String, String> labels) {
-    return labels != null && (KEEP.equals(labels.get(LABEL)) || !adopted(labels).isEmpty());
+  public static boolean areRetained(@Nullable Map<String, String> labels) {
+    return labels != null && (KEEP.equals(labels.get(LABEL)) || !listedInLabel(labels).isEmpty());
   }
 
-  public static List<Adopted> adopted(@Nullable Map<String, String> labels) {
+  public static List<Adopted> listedInLabel(@Nullable Map<String, String> labels) {
     return ENTRY
         .matcher(labels == null ? "" : labels.getOrDefault(LABEL, ""))
         .results()
@@ -82,7 +82,7 @@ public final class AnonymousVolumes {
   /** Carries the current spec's label over to an older spec, so that a rollback loses no data. */
   public static ServiceSpec carryOverLabel(ServiceSpec older, ServiceSpec current) {
     return older.label(LABEL).filter(value -> !value.equals(KEEP)).isEmpty()
-            && areKept(current.labels())
+            && areRetained(current.labels())
         ? older.withLabel(LABEL, current.label(LABEL).orElseThrow())
         : older;
   }
@@ -90,7 +90,8 @@ public final class AnonymousVolumes {
   public static Optional<SpecFault> validate(ServiceSpec spec) {
     return spec.label(LABEL)
         .filter(
-            value -> !value.equals(DISCARD) && !value.equals(labelValue(adopted(spec.labels()))))
+            value ->
+                !value.equals(DISCARD) && !value.equals(labelValue(listedInLabel(spec.labels()))))
         .map(
             value ->
                 SpecFault.malformed(

@@ -107,7 +107,7 @@ public final class BackupLabels {
   public static TaskSpec withVariable(TaskSpec task, String name, Object value) {
     return task.withContainer(
         container ->
-            container.withExpandedTemplates(
+            container.withHostnameEnvMounts(
                 container.hostname(),
                 Stream.concat(
                         Objects.requireNonNullElse(container.env(), List.<String>of()).stream()

@@ -40,10 +40,10 @@ public final class ComposeService {
 
   /** Returns the swarm service name for a Compose service key, with dots replaced by dashes. */
   public static String fullName(String stack, String key) {
-    return shortened(stack + "_" + key.replace('.', '-'), MAX_NAME_LENGTH);
+    return truncateWithHash(stack + "_" + key.replace('.', '-'), MAX_NAME_LENGTH);
   }
 
-  public static String shortened(String name, int maxLength) {
+  public static String truncateWithHash(String name, int maxLength) {
     if (name.length() <= maxLength) {
       return name;
     }
@@ -55,20 +55,23 @@ public final class ComposeService {
    * Returns a stack service's key in its Compose files; empty for other services. Prefers the
    * container label, because the name cannot preserve a key that has dots or is too long.
    */
-  public static Optional<String> key(String service, Map<String, String> labels, TaskSpec task) {
+  public static Optional<String> keyInFile(
+      String service, Map<String, String> labels, TaskSpec task) {
     ContainerSpec container = task.containerSpec();
-    String labelled = labelledName(container == null ? null : container.labels());
+    String keyFromLabel = labelledName(container == null ? null : container.labels());
     return Optional.ofNullable(labels.get(ServiceSpec.STACK_LABEL))
         .filter(
-            stack -> service.startsWith(stack + "_") || service.equals(fullName(stack, labelled)))
-        .map(stack -> labelled.isEmpty() ? service.substring(stack.length() + 1) : labelled);
+            stack ->
+                service.startsWith(stack + "_") || service.equals(fullName(stack, keyFromLabel)))
+        .map(
+            stack -> keyFromLabel.isEmpty() ? service.substring(stack.length() + 1) : keyFromLabel);
   }
 
   /** Returns a slot's {@code container_name} or {@code STACK-KEY-SLOT}; empty without a stack. */
   public static Optional<String> containerName(
       String service, Map<String, String> labels, TaskSpec task, long slot) {
     long number = Math.max(slot, 1);
-    return key(service, labels, task)
+    return keyInFile(service, labels, task)
         .map(
             key ->
                 Optional.ofNullable(labels.get(CONTAINER_NAME_LABEL))

@@ -19,7 +19,7 @@ public final class DrainDeadline {
   public static final String LABEL = "io.skep.drain.deadline";
 
   /** Overrides {@link #LABEL} for the current drain only, and is removed when that ends. */
-  public static final String ONCE_LABEL = "io.skep.drain.deadline.once";
+  public static final String THIS_DRAIN_LABEL = "io.skep.drain.deadline.once";
 
   public static final Duration DEFAULT = Duration.ofMinutes(15);
 
@@ -27,14 +27,14 @@ public final class DrainDeadline {
 
   /** Returns the deadline that the labels set, if any; {@link Instant#MAX} for "never". */
   public static Optional<Instant> of(NodeSpec spec, Instant drainStart) {
-    return Stream.of(ONCE_LABEL, LABEL)
+    return Stream.of(THIS_DRAIN_LABEL, LABEL)
         .flatMap(key -> label(spec, key).flatMap(text -> parse(text, drainStart)).stream())
         .findFirst();
   }
 
   /** Validates the deadline labels that a node update sets or changes. */
   public static Optional<SpecFault> validate(NodeSpec before, NodeSpec spec) {
-    return Stream.of(ONCE_LABEL, LABEL)
+    return Stream.of(THIS_DRAIN_LABEL, LABEL)
         .filter(key -> !label(before, key).equals(label(spec, key)))
         .flatMap(key -> label(spec, key).flatMap(text -> validate("label " + key, text)).stream())
         .findFirst();
@@ -54,18 +54,18 @@ public final class DrainDeadline {
   public static NodeSpec draining(NodeSpec spec, @Nullable String deadline) {
     Map<String, String> labels = new HashMap<>(Immutable.sortedOrEmpty(spec.labels()));
     if (deadline != null) {
-      labels.put(ONCE_LABEL, deadline);
+      labels.put(THIS_DRAIN_LABEL, deadline);
     }
     return new NodeSpec(spec.name(), labels, spec.role(), Availability.DRAIN.toString());
   }
 
-  /** Removes {@link #ONCE_LABEL} from the spec, unless the node is still being drained. */
+  /** Removes {@link #THIS_DRAIN_LABEL} from the spec, unless the node is still being drained. */
   public static NodeSpec withoutStaleDeadline(NodeSpec spec) {
     if (Availability.DRAIN.is(spec.availability())) {
       return spec;
     }
     Map<String, String> labels = new HashMap<>(Immutable.sortedOrEmpty(spec.labels()));
-    labels.remove(ONCE_LABEL);
+    labels.remove(THIS_DRAIN_LABEL);
     return new NodeSpec(spec.name(), labels, spec.role(), spec.availability());
   }
 

@@ -126,9 +126,9 @@ public record NetworkSpec(
       }
       String from = range == null || range.isEmpty() ? subnet : range;
       byte[] first = IpBlock.firstAddress(from);
-      boolean isBase = Arrays.equals(first, IpBlock.firstAddress(subnet));
-      String next = IpBlock.text(isBase ? IpBlock.plus(first, 1) : first);
-      return new IpamPool(subnet, range, next, auxiliaryAddresses);
+      boolean isNetworkAddress = Arrays.equals(first, IpBlock.firstAddress(subnet));
+      String defaultGateway = IpBlock.text(isNetworkAddress ? IpBlock.plus(first, 1) : first);
+      return new IpamPool(subnet, range, defaultGateway, auxiliaryAddresses);
     }
   }
 

@@ -24,7 +24,7 @@ public final class RebalanceLabel {
   }
 
   /** Returns the revision before which the slot's task must move; 0 if the slot is not marked. */
-  public static long moveRevision(ServiceSpec spec, long slot) {
+  public static long requestedAtRevision(ServiceSpec spec, long slot) {
     return spec.label(LABEL)
         .filter(value -> value.contains("," + slot + ","))
         .map(REVISION::matcher)

@@ -89,7 +89,7 @@ public record TaskStatus(
     return state == TaskState.RUNNING
         && !isUnhealthy()
         && !failsHealthCheck()
-        && !hasLostContainer()
+        && !hasContainerEndedError()
         && !wasStoppedByUser();
   }
 
@@ -97,7 +97,7 @@ public record TaskStatus(
     return HEALTH_CHECK_FAILS.equals(err);
   }
 
-  public boolean hasLostContainer() {
+  public boolean hasContainerEndedError() {
     return state == TaskState.RUNNING && CONTAINER_ENDED.equals(err);
   }
 

@@ -26,7 +26,7 @@ public final class SpecTemplates {
   /** Expands environment, mounts and hostname; a failure throws with Swarm's message. */
   public static ContainerSpec expand(ContainerSpec spec, TaskContext context) {
     SpecTemplates templates = new SpecTemplates(context);
-    return spec.withExpandedTemplates(
+    return spec.withHostnameEnvMounts(
         withErrorPrefix(
             "expanding hostname failed", () -> templates.expandNullable(spec.hostname())),
         withErrorPrefix("expanding env failed", () -> templates.expandEnvironment(spec.env())),

@@ -105,12 +105,12 @@ public final class Template {
           Object value = evaluate(with.value(), dot);
           run(isTrue(value) ? with.then() : with.otherwise(), isTrue(value) ? value : dot);
         }
-        case TemplateNode.Range range -> range(range, dot);
+        case TemplateNode.Range range -> runRange(range, dot);
       }
     }
   }
 
-  private void range(TemplateNode.Range range, Object dot) {
+  private void runRange(TemplateNode.Range range, Object dot) {
     Object collection = evaluate(range.collection(), dot);
     if (!(collection instanceof Map<?, ?> map)) {
       throw new TemplateException(
@@ -143,17 +143,17 @@ public final class Template {
       budget.chargeStep();
       for (Operand operand : operands.subList(1, operands.size())) {
         budget.chargeStep();
-        values.add(operand(operand, dot));
+        values.add(evaluateOperand(operand, dot));
       }
       if (previousResult != null) {
         values.add(previousResult);
       }
-      previousResult = command(operands.getFirst(), values, dot);
+      previousResult = evaluateCommand(operands.getFirst(), values, dot);
     }
     return previousResult == null ? "" : previousResult;
   }
 
-  private Object command(Operand first, List<Object> arguments, Object dot) {
+  private Object evaluateCommand(Operand first, List<Object> arguments, Object dot) {
     if (first instanceof TemplateNode.Function function) {
       return call(function, arguments);
     }
@@ -161,7 +161,7 @@ public final class Template {
       throw new TemplateException(
           "template: " + NAME + ": can't give argument to non-function " + describe(first));
     }
-    return operand(first, dot);
+    return evaluateOperand(first, dot);
   }
 
   private static String describe(Operand operand) {
@@ -173,12 +173,12 @@ public final class Template {
     };
   }
 
-  private Object operand(Operand operand, Object dot) {
+  private Object evaluateOperand(Operand operand, Object dot) {
     return switch (operand) {
       case TemplateNode.Constant constant -> constant.value();
       case TemplateNode.Nested nested -> evaluate(nested.pipeline(), dot);
       case TemplateNode.Function function -> call(function, List.of());
-      case TemplateNode.Field field -> field(field, field.fromRoot() ? root : dot);
+      case TemplateNode.Field field -> evaluateField(field, field.fromRoot() ? root : dot);
     };
   }
 
@@ -196,7 +196,7 @@ public final class Template {
     }
   }
 
-  private Object field(TemplateNode.Field field, Object from) {
+  private Object evaluateField(TemplateNode.Field field, Object from) {
     Object value = from;
     for (String name : field.names()) {
       budget.chargeText(name);

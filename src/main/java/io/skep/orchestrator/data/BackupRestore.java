@@ -267,7 +267,7 @@ public record BackupRestore(LocalData data, Service service) {
               Task task = entry.value();
               return entry.createdIndex() > since
                   && plan.slot().equals(task.serviceLabels().get(BackupLabels.RESTORES))
-                  && OneOffNames.originName(task.serviceName()).equals(plan.job().name())
+                  && OneOffNames.realServiceName(task.serviceName()).equals(plan.job().name())
                   && Optional.ofNullable(task.nodeId())
                       .flatMap(view::node)
                       .filter(node -> !node.value().isDown())

@@ -22,7 +22,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
     return (service.isEmpty() ? data.all() : data.recordsOf(service))
         .stream()
             .filter(
-                record -> data.currentUsers(record).isEmpty() || data.isGlobalOnLeftHost(record))
+                record -> data.currentUsers(record).isEmpty() || data.isGlobalOnRemovedNode(record))
             .map(record -> new CopyRemoval(data, record))
             .toList();
   }
@@ -43,7 +43,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
   /**
    * Returns why the copy must stay, if it must. Surveys are fresh reports from responding nodes.
    */
-  public Optional<String> obstacle(Map<NodeId, VolumeSurvey> surveys) {
+  public Optional<String> reasonToKeep(Map<NodeId, VolumeSurvey> surveys) {
     NodeId node = data.currentNode(copy.host());
     for (SlotUse user : copy.users()) {
       VolumeRecord current =

@@ -236,14 +236,14 @@ public record DataRepairs(LocalData data, Service service) {
     List<VolumeRecord> current = currentCopies(slot);
     List<SlotUse> currentUsers =
         current.stream().flatMap(record -> data.usersNeedingData(record).stream()).toList();
-    Map<String, VolumeRecord> latest = new TreeMap<>();
+    Map<String, VolumeRecord> copyByName = new TreeMap<>();
     (copies.isEmpty()
             ? current.stream().filter(it -> !data.currentNode(it.host()).equals(node)).toList()
             : copies)
-        .forEach(copy -> latest.putIfAbsent(copy.mountedName(), copy));
+        .forEach(copy -> copyByName.putIfAbsent(copy.mountedName(), copy));
     // The volumes that the slots revert to: user, name to mount, and name of the old copy.
     List<DataEvent.Returned> volumes = new ArrayList<>();
-    latest.forEach(
+    copyByName.forEach(
         (name, copy) ->
             copy.users().stream()
                 .filter(user -> user.slot() != SlotUse.GLOBAL)
@@ -268,11 +268,11 @@ public record DataRepairs(LocalData data, Service service) {
             .formatted(
                 slotNames(volumes.stream().map(DataEvent.Returned::user).toList()),
                 host.hostname(),
-                latest.values().stream()
+                copyByName.values().stream()
                     .map(it -> "volume " + it.name())
                     .collect(Collectors.joining(" and "))));
     if (copies.isEmpty()
-        && latest.values().stream()
+        && copyByName.values().stream()
             .anyMatch(it -> !it.content().movedTo().equals(host.hostname()))) {
       effects.add(
           "Skep has no record of a copy on %s, so the files there may be those of another program."
@@ -280,7 +280,8 @@ public record DataRepairs(LocalData data, Service service) {
     }
     for (VolumeRecord record : current) {
       if (!record.state().isLost()
-          && (latest.containsKey(record.name()) || !data.currentNode(record.host()).equals(node))) {
+          && (copyByName.containsKey(record.name())
+              || !data.currentNode(record.host()).equals(node))) {
         effects.add(
             "It loses what it has written to volume %s on %s. That stays there as an old copy."
                 .formatted(record.name(), record.host().hostname()));
@@ -309,7 +310,7 @@ public record DataRepairs(LocalData data, Service service) {
           "its task runs there on the present copy; scale %s to 0 first".formatted(service.name()));
     }
     for (DataEvent.Returned each : volumes) {
-      Optional<SlotUse> other =
+      Optional<SlotUse> otherUser =
           data.find(node, each.volume()).filter(_ -> !each.copy().equals(each.volume())).stream()
               .flatMap(
                   record ->
@@ -320,9 +321,9 @@ public record DataRepairs(LocalData data, Service service) {
                                       || data.users().mayBeRedeployed(record, user)))
               .filter(user -> volumes.stream().noneMatch(it -> it.user().isSameMount(user)))
               .findFirst();
-      if (other.isPresent()) {
+      if (otherUser.isPresent()) {
         return Optional.of(
-            "%s has its own volume %s there".formatted(other.get().slotName(), each.volume()));
+            "%s has its own volume %s there".formatted(otherUser.get().slotName(), each.volume()));
       }
     }
     List<MoveSpec.Use> uses =

@@ -53,7 +53,7 @@ public final class DataRisks {
    * Returns the warnings for an update without a dry run, given the view before it: it leaves a
    * volume behind, or drops the data policy {@code never} for a default that allows an empty start.
    */
-  public static List<String> updateWarnings(SwarmView view, ServiceSpec old, ServiceSpec next) {
+  public static List<String> dataLossWarnings(SwarmView view, ServiceSpec old, ServiceSpec next) {
     String name = String.valueOf(next.name());
     List<String> warnings = new ArrayList<>(anonymousVolumeWarnings(view, name, next));
     warnings.addAll(constraintWarnings(view, old, next));
@@ -168,7 +168,7 @@ public final class DataRisks {
         .filter(
             record ->
                 next == null
-                    || !AnonymousVolumes.areKept(next.labels())
+                    || !AnonymousVolumes.areRetained(next.labels())
                     || isShadowed(record, next))
         .map(
             record ->
@@ -197,7 +197,7 @@ public final class DataRisks {
                                         AnonymousVolumes.volumeName(
                                             user.service(), record.owner(), user.slot(), target))
                                 // Adopted: an existing volume that a label gives to a slot.
-                                || AnonymousVolumes.adopted(record.owner())
+                                || AnonymousVolumes.listedInLabel(record.owner())
                                     .contains(
                                         new AnonymousVolumes.Adopted(
                                             user.slot(), target, record.name()))));
@@ -271,7 +271,7 @@ public final class DataRisks {
     Stream<String> anonymous =
         new LocalData(view)
             .recordsOf(String.valueOf(spec.name())).stream()
-                .filter(_ -> AnonymousVolumes.areKept(spec.labels()))
+                .filter(_ -> AnonymousVolumes.areRetained(spec.labels()))
                 .filter(
                     record ->
                         record.users().stream()

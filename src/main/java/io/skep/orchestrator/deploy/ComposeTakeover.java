@@ -175,16 +175,18 @@ public record ComposeTakeover(Rollout rollout) {
     }
     Phase forwardPhase = phase == Phase.STOP ? Phase.START : Phase.STOP;
     return all.stream()
-        .filter(_ -> wasDoneInRollout(forwardPhase.stepName))
+        .filter(_ -> wasDoneGoingForward(forwardPhase.stepName))
         .filter(
             each ->
                 all.stream()
                     .allMatch(
-                        it -> !waitsFor(forwardPhase, each, it) || wasDoneInRollout(it.stepName())))
+                        it ->
+                            !waitsFor(forwardPhase, each, it)
+                                || wasDoneGoingForward(it.stepName())))
         .toList();
   }
 
-  private boolean wasDoneInRollout(String step) {
+  private boolean wasDoneGoingForward(String step) {
     return deployment().finishedStep(step, false).isPresent(); // false: not in the rollback
   }
 

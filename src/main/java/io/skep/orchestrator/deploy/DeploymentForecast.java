@@ -61,7 +61,7 @@ public final class DeploymentForecast {
   private final DeploymentStarted started;
   private final Meta requestMeta;
   private final ForecastBudget budget;
-  private final Map<String, List<Forecast.Action>> moves = new HashMap<>();
+  private final Map<String, List<Forecast.Action>> taskActions = new HashMap<>();
   private final Map<String, List<Task>> unplaced = new TreeMap<>();
   private final List<String> refusals = new ArrayList<>();
   private SwarmView view;
@@ -105,23 +105,23 @@ public final class DeploymentForecast {
                           new LocalData(view)
                               .awaitedDataNode(waiting.getFirst())
                               .map(
-                                  dataNode ->
+                                  dataHome ->
                                       forecast.keepDataAdvice(
                                               waiting.getFirst().slotName(),
-                                              new LocalData(view).currentNode(dataNode))
+                                              new LocalData(view).currentNode(dataHome))
                                           + "; if the data are lost, follow it with: skep data start-empty "
                                           + waiting.getFirst().slotName())
                               .orElse(""))));
     }
     started.changes().services().forEach(forecast::requireData);
-    return new Outcome(forecast.moves, forecast.unplaced, forecast.refusals, complete);
+    return new Outcome(forecast.taskActions, forecast.unplaced, forecast.refusals, complete);
   }
 
   /** Refuses a start or restart if a slot would lose its data, unless its data policy allows it. */
   private void requireData(ServiceStep step) {
     if ((step.startsService() || started.spec().operation() != null) // stop, start or restart
         && step.specs().noneMatch(spec -> view.dataPolicy(spec) instanceof DataPolicy.MoveFreely)) {
-      moves.getOrDefault(step.name(), List.of()).stream()
+      taskActions.getOrDefault(step.name(), List.of()).stream()
           .filter(action -> !action.volumesLeftBehind().isEmpty())
           .forEach(action -> refusals.add(missingDataRefusal(step, action)));
     }
@@ -177,14 +177,14 @@ public final class DeploymentForecast {
   private boolean begin() {
     // Drop the tasks of removed services and stopping tasks, which will soon free their resources.
     view.tasksByService().keySet().stream()
-        .filter(id -> view.service(OneOffNames.originService(id)).isEmpty())
+        .filter(id -> view.service(OneOffNames.realServiceId(id)).isEmpty())
         .toList()
         .forEach(id -> dropTasks(view.tasksOf(id), new ArrayList<>(), requestMeta));
     dropLingeringTasks(requestMeta);
     Map<ServiceId, ServiceSpec> specs = new LinkedHashMap<>();
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
-          .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.clampReplicas(to.spec())));
+          .ifPresent(to -> specs.put(step.id(), AutomatedSpecs.clampToAutoscaling(to.spec())));
     }
     LimitRules.checkSwarmTotals(budget.limits(), view, specs)
         .ifPresent(why -> refusals.add(why.message()));
@@ -205,7 +205,7 @@ public final class DeploymentForecast {
       Plan plan = planner.plan(view, SIMULATION_ID, now);
       Instant wake = plan.wakeAt();
       if (!plan.commands().isEmpty()) {
-        plan.commands().forEach(order -> execute((PlannedCommand.OfDeployment) order));
+        plan.commands().forEach(action -> execute((PlannedCommand.OfDeployment) action));
       } else if (wake == null) {
         return !planner.allKeys(view).contains(SIMULATION_ID); // whether the deployment has ended
       } else {
@@ -220,9 +220,9 @@ public final class DeploymentForecast {
     switch (planned.command()) {
       case DeploymentAction.ToDeployment(DeploymentCommand command) ->
           recordProgress(command, meta);
-      case DeploymentAction order ->
-          send(order, planned.meta(meta))
-              .flatMap(why -> order.onRejection(why, false)) // false: not a rollback
+      case DeploymentAction action ->
+          send(action, planned.meta(meta))
+              .flatMap(why -> action.onRejection(why, false)) // false: not a rollback
               .ifPresent(command -> recordProgress(command, meta));
     }
     if (planned.command() instanceof DeploymentAction.ToService to
@@ -252,8 +252,8 @@ public final class DeploymentForecast {
     var _ = send(new DeploymentAction.ToDeployment(command), meta);
   }
 
-  private Optional<Rejection> send(DeploymentAction order, Meta meta) {
-    ActionSimulator.Result result = ActionSimulator.simulate(view, SIMULATION_ID, order, meta);
+  private Optional<Rejection> send(DeploymentAction action, Meta meta) {
+    ActionSimulator.Result result = ActionSimulator.simulate(view, SIMULATION_ID, action, meta);
     view = result.view();
     return Optional.ofNullable(result.rejection());
   }
@@ -297,7 +297,7 @@ public final class DeploymentForecast {
   }
 
   private List<Forecast.Action> actionsOf(String service) {
-    return moves.computeIfAbsent(service, _ -> new ArrayList<>());
+    return taskActions.computeIfAbsent(service, _ -> new ArrayList<>());
   }
 
   /**

@@ -31,16 +31,16 @@ import org.jspecify.annotations.Nullable;
 public final class ExclusiveResources {
   private ExclusiveResources() {}
 
-  static boolean passesPort(ServiceStep giver, ServiceStep taker) {
-    return !passed(giver, taker, ExclusiveResources::ports).isEmpty();
+  static boolean handsOverPort(ServiceStep giver, ServiceStep taker) {
+    return !handedOver(giver, taker, ExclusiveResources::ports).isEmpty();
   }
 
   /** Returns the storage that the giver stops writing to and the taker starts writing to. */
   public static Set<String> handedOverStorage(ServiceStep giver, ServiceStep taker) {
-    return passed(giver, taker, spec -> writableStorage(spec.taskTemplate()));
+    return handedOver(giver, taker, spec -> writableStorage(spec.taskTemplate()));
   }
 
-  static boolean holdsAny(ServiceSpec spec) {
+  static boolean hasExclusiveResources(ServiceSpec spec) {
     return !resources(spec).isEmpty();
   }
 
@@ -55,14 +55,14 @@ public final class ExclusiveResources {
 
   /** Whether a task of the giver may still write to handed-over storage, even on a down node. */
   static boolean stillWrites(SwarmView view, ServiceStep giver, ServiceStep taker) {
-    Set<String> passed = handedOverStorage(giver, taker);
-    return !passed.isEmpty()
+    Set<String> storage = handedOverStorage(giver, taker);
+    return !storage.isEmpty()
         && view.tasksOf(giver.id()).stream()
             .map(id -> view.task(id).orElseThrow().value())
             .anyMatch(
                 task ->
                     !task.state().isTerminal()
-                        && writableStorage(task.spec()).anyMatch(passed::contains)
+                        && writableStorage(task.spec()).anyMatch(storage::contains)
                         // It is still meant to run, or has already been given a node.
                         && (task.isRunnable() || task.state().isAfter(TaskState.PENDING)));
   }
@@ -71,7 +71,9 @@ public final class ExclusiveResources {
     return view.tasksOf(service).stream()
         .map(id -> view.task(id).orElseThrow().value())
         .anyMatch(
-            task -> isAlive(view, task) && writableStorage(task.spec()).findAny().isPresent());
+            task ->
+                isActiveOnLiveNode(view, task)
+                    && writableStorage(task.spec()).findAny().isPresent());
   }
 
   /** Returns the hostnames of the nodes that are not ready and may run a task of the service. */
@@ -89,7 +91,7 @@ public final class ExclusiveResources {
         .toList();
   }
 
-  static boolean isAlive(SwarmView view, Task task) {
+  static boolean isActiveOnLiveNode(SwarmView view, Task task) {
     return !task.state().isTerminal()
         && Optional.ofNullable(task.nodeId())
             .flatMap(view::node)
@@ -98,13 +100,13 @@ public final class ExclusiveResources {
   }
 
   /** Returns the volumes and host paths that the step's service starts writing to. */
-  public static Set<String> acquiredStorage(ServiceStep step) {
+  public static Set<String> newlyWrittenStorage(ServiceStep step) {
     Set<String> acquired = resourcesOf(step.to(), spec -> writableStorage(spec.taskTemplate()));
     acquired.removeAll(resourcesOf(step.from(), spec -> writableStorage(spec.taskTemplate())));
     return acquired;
   }
 
-  private static Set<String> passed(
+  private static Set<String> handedOver(
       ServiceStep giver, ServiceStep taker, Function<ServiceSpec, Stream<String>> extractor) {
     Set<String> passed = resourcesOf(giver.from(), extractor);
     passed.removeAll(resourcesOf(giver.to(), extractor));

@@ -28,7 +28,7 @@ public final class ImageSteps {
     for (ServiceStep step : started.changes().services()) {
       Optional.ofNullable(step.to())
           .filter(_ -> !step.stopsService())
-          .flatMap(to -> PinnedImage.in(to.spec().taskTemplate()))
+          .flatMap(to -> PinnedImage.ofTask(to.spec().taskTemplate()))
           .ifPresent(
               image ->
                   nodes

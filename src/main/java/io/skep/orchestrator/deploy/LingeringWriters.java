@@ -24,12 +24,12 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
     return view.tasksByService().keySet().stream()
         .filter(
             id ->
-                own.contains(OneOffNames.originService(id))
-                    || view.service(OneOffNames.originService(id)).isEmpty())
+                own.contains(OneOffNames.realServiceId(id))
+                    || view.service(OneOffNames.realServiceId(id)).isEmpty())
         .flatMap(id -> view.tasksOf(id).stream())
         .filter(
             id ->
-                ExclusiveResources.isAlive(view, task(id))
+                ExclusiveResources.isActiveOnLiveNode(view, task(id))
                     && releasedStorage(task(id)).findAny().isPresent());
   }
 
@@ -37,14 +37,14 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
    * Returns the names of the services whose tasks still use storage that this change will mount.
    */
   List<String> servicesBlocking(ServiceStep step) {
-    Set<String> acquired = ExclusiveResources.acquiredStorage(step);
+    Set<String> acquired = ExclusiveResources.newlyWrittenStorage(step);
     return acquired.isEmpty()
         ? List.of()
         : all()
             .map(this::task)
-            .filter(task -> !OneOffNames.originService(task.serviceId()).equals(step.id()))
+            .filter(task -> !OneOffNames.realServiceId(task.serviceId()).equals(step.id()))
             .filter(task -> releasedStorage(task).anyMatch(acquired::contains))
-            .map(task -> OneOffNames.originName(task.serviceName()))
+            .map(task -> OneOffNames.realServiceName(task.serviceName()))
             .distinct()
             .sorted()
             .toList();
@@ -58,7 +58,7 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
     return ExclusiveResources.writableStorage(task.spec())
         .filter(
             storage ->
-                view.service(OneOffNames.originService(task.serviceId())).stream()
+                view.service(OneOffNames.realServiceId(task.serviceId())).stream()
                     .flatMap(
                         service ->
                             ExclusiveResources.writableStorage(

@@ -81,37 +81,38 @@ public record Progress(ServiceStep step, Stage stage, String detail) {
   }
 
   private static Progress fromRollout(Rollout rollout, ServiceStep step) {
-    ServiceStep current = rollout.changes().service(step.name()).orElseThrow();
-    if (!rollout.isChangedOrAwaited(current)) { // awaited by a service that depends on it
+    ServiceStep activeStep = rollout.changes().service(step.name()).orElseThrow();
+    if (!rollout.isChangedOrAwaited(activeStep)) { // awaited by a service that depends on it
       return new Progress(step, Stage.UNCHANGED, "");
     }
     Stage stage =
-        !current.changesService()
+        !activeStep.changesService()
             ? Stage.UNCHANGED
             : rollout.cause().rollback() ? Stage.ROLLING_BACK : Stage.ROLLING_OUT;
-    List<Readiness> volumes =
+    List<Readiness> pendingVolumes =
         new VolumeSteps(rollout.view(), rollout.changes())
             .pending(rollout.deployment(), rollout.now());
-    if (current.changesService() && !volumes.isEmpty()) {
-      return new Progress(step, Stage.WAITING, "for " + volumes.getFirst().detail());
+    if (activeStep.changesService() && !pendingVolumes.isEmpty()) {
+      return new Progress(step, Stage.WAITING, "for " + pendingVolumes.getFirst().detail());
     }
-    if (current.changesService() && !ImageSteps.pending(rollout.deployment()).isEmpty()) {
+    if (activeStep.changesService() && !ImageSteps.pending(rollout.deployment()).isEmpty()) {
       // A single node only tags its own images; nothing is transferred.
       boolean isOnlyNode = rollout.view().nodes().size() == 1;
       return new Progress(step, Stage.WAITING, isOnlyNode ? "" : "for images to reach their nodes");
     }
-    List<ContainerStep> stopping = new ComposeTakeover(rollout).pending(ComposeTakeover.Phase.STOP);
-    if (current.changesService() && !stopping.isEmpty()) {
+    List<ContainerStep> containersToStop =
+        new ComposeTakeover(rollout).pending(ComposeTakeover.Phase.STOP);
+    if (activeStep.changesService() && !containersToStop.isEmpty()) {
       return new Progress(step, Stage.WAITING, "for the Compose project to stop");
     }
     return rollout
-        .readiness(current)
+        .readiness(activeStep)
         .map(readiness -> new Progress(step, stage, readiness.detail()))
         .orElseGet(
             () -> {
-              List<String> all = rollout.blockers(current); // services to wait for
-              List<String> direct = all.stream().filter(current::dependsOn).toList();
-              List<String> awaited = direct.isEmpty() ? all : direct;
+              List<String> blockers = rollout.blockers(activeStep); // services to wait for
+              List<String> direct = blockers.stream().filter(activeStep::dependsOn).toList();
+              List<String> awaited = direct.isEmpty() ? blockers : direct;
               return new Progress(
                   step,
                   Stage.WAITING,

@@ -32,7 +32,7 @@ record RemovalOrder(Rollout rollout) {
     }
     return rollout.view().tasksOf(step.id()).stream()
         .map(id -> rollout.view().task(id).orElseThrow().value())
-        .filter(task -> ExclusiveResources.isAlive(rollout.view(), task))
+        .filter(task -> ExclusiveResources.isActiveOnLiveNode(rollout.view(), task))
         .map(task -> removedAt.plus(gracePeriod(task)).plus(STOP_MARGIN))
         .filter(rollout.now()::isBefore)
         .max(Instant::compareTo)

@@ -57,7 +57,7 @@ public final class Reversal {
                     Stream.ofNullable(step.from())
                         .map(from -> new PayloadStep(step.object(), step.to(), from, null)))
             .toList();
-    return new StackChanges(List.of(), labelSteps, services, changes.created())
+    return new StackChanges(List.of(), labelSteps, services, changes.objectsToCreate())
         .withContainers(changes.starts(), changes.stops());
   }
 
@@ -120,7 +120,8 @@ public final class Reversal {
    * unknown which of them needed it. One with ports or storage may have to wait for them instead.
    */
   private static boolean isRecreatedFirst(ServiceStep step) {
-    return step.action() == Action.REMOVE && step.specs().noneMatch(ExclusiveResources::holdsAny);
+    return step.action() == Action.REMOVE
+        && step.specs().noneMatch(ExclusiveResources::hasExclusiveResources);
   }
 
   private static Action opposite(Action action) {

@@ -167,7 +167,7 @@ public record Rollout(
     // REVERT restores an earlier spec. 'skep undo' chose the credentials in its plan; a rollback
     // after a failure chooses them here.
     Sealed auth =
-        cause.rollback() && RollbackCredentials.keepsCurrent(view, step.id(), to.spec())
+        cause.rollback() && RollbackCredentials.keepsRegistryAuth(view, step.id(), to.spec())
             ? current.registryAuth()
             : to.registryAuth();
     boolean isJob = current.spec().runsToCompletion();
@@ -194,17 +194,19 @@ public record Rollout(
   public Optional<Readiness> readiness(ServiceStep step) {
     return taskReadiness(step)
         .map(
-            own ->
-                own.state() == Readiness.State.READY && holdsStorage(step)
+            tasks ->
+                tasks.state() == Readiness.State.READY && holdsStorage(step)
                     ? awaitOldTasks(step, "its old tasks stop")
-                    : own)
-        .map(own -> own.state() == Readiness.State.READY ? awaitTaskStop(step).orElse(own) : own)
+                    : tasks)
+        .map(
+            tasks ->
+                tasks.state() == Readiness.State.READY ? awaitTaskStop(step).orElse(tasks) : tasks)
         .or(() -> awaitLingeringTasks(step));
   }
 
   /** Returns a waiting state if the step waits only for old tasks that still use its storage. */
   private Optional<Readiness> awaitLingeringTasks(ServiceStep step) {
-    if (ExclusiveResources.acquiredStorage(step).isEmpty() || !blockers(step).isEmpty()) {
+    if (ExclusiveResources.newlyWrittenStorage(step).isEmpty() || !blockers(step).isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(new LingeringWriters(view, changes).servicesBlocking(step))
@@ -370,8 +372,9 @@ public record Rollout(
                 other ->
                     resourceHolders(other).anyMatch(step.name()::equals)
                         && unmetDependencies(other).isEmpty());
-    boolean mustStop = cause.rollback() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
-    return blocksAnother || mustStop
+    boolean isJobInRollback =
+        cause.rollback() && step.specs().anyMatch(ServiceSpec::runsToCompletion);
+    return blocksAnother || isJobInRollback
         ? List.of()
         : Stream.concat(others.stream(), new RemovalOrder(this).pendingDependents(step))
             .map(ServiceStep::name)
@@ -486,7 +489,7 @@ public record Rollout(
             other ->
                 ExclusiveResources.stillWrites(view, other, step)
                     || new VolumeHandover(view, other, step).isStillInUse()
-                    || ((ExclusiveResources.passesPort(other, step)
+                    || ((ExclusiveResources.handsOverPort(other, step)
                             || !new VolumeHandover(view, other, step).volumes().isEmpty()
                             || !ExclusiveResources.handedOverStorage(other, step).isEmpty())
                         && command(other).isPresent()))

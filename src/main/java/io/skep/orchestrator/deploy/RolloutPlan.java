@@ -61,7 +61,7 @@ final class RolloutPlan {
             && planContainers(ComposeTakeover.Phase.START)
             && planActions(
                 SharedObjectSteps.afterServices(view, rollout.changes(), rollout::isFinished)))) {
-      addOwnCommand(
+      sendToDeployment(
           new EndDeployment(
               // the encryption keys of new secrets and configs that do not exist
               isRollback, SharedObjectSteps.keysToDestroy(view, deployment.changes())),
@@ -84,7 +84,7 @@ final class RolloutPlan {
         awaited.stream().filter(each -> each.state() == State.FAILED).findFirst();
     failed.ifPresent(
         failure ->
-            addOwnCommand(
+            sendToDeployment(
                 new FailDeployment(new DeploymentFailed(failure.detail(), null)),
                 failure.causeIndex()));
     awaited.forEach(each -> Optional.ofNullable(each.wakeAt()).ifPresent(wakeTimes::add));
@@ -97,7 +97,7 @@ final class RolloutPlan {
     if (steps.pending(phase).isEmpty()) {
       return true;
     }
-    steps.phaseCommands(phase).forEach(command -> addOwnCommand(command, rollout.causeIndex()));
+    steps.phaseCommands(phase).forEach(command -> sendToDeployment(command, rollout.causeIndex()));
     wakeTimes.add(steps.deadline());
     return false;
   }
@@ -159,7 +159,7 @@ final class RolloutPlan {
         ? Optional.empty()
         : rollout
             .service(step)
-            .filter(current -> !ServiceUndo.isUntouched(current.spec(), from.spec()))
+            .filter(current -> !ServiceUndo.hasNoUserChange(current.spec(), from.spec()))
             .map(
                 _ ->
                     new Readiness(
@@ -184,7 +184,7 @@ final class RolloutPlan {
   }
 
   private void fail(ServiceStep step, Readiness failure) {
-    addOwnCommand(
+    sendToDeployment(
         isRollback
             ? new FinishStep(new StepFinished(step.name(), true, failure.detail()))
             : new FailDeployment(
@@ -195,7 +195,7 @@ final class RolloutPlan {
   private void finishOrWait(StepStatus each) {
     Readiness readiness = each.readiness();
     if (readiness.state() == State.READY) {
-      addOwnCommand(
+      sendToDeployment(
           new FinishStep(new StepFinished(each.step().name(), isRollback, problem(each.step()))),
           readiness.causeIndex());
     }
@@ -238,7 +238,7 @@ final class RolloutPlan {
     }
   }
 
-  private void addOwnCommand(DeploymentCommand command, long cause) {
+  private void sendToDeployment(DeploymentCommand command, long cause) {
     add(new DeploymentAction.ToDeployment(command), cause);
   }
 

@@ -122,14 +122,15 @@ final class ServiceWatch {
   /** Returns a failure that counts even after the service was ready: a failed update or crashes. */
   Optional<Readiness> persistentFailure() {
     UpdateStatus status = service.updateStatus();
-    String why =
+    String failureReason =
         status != null && service.hasPausedUpdate() && !allExitedAsIntended()
             ? status.message()
             : change.rolledBack(); // the reason, if something else has rolled the service back
-    if (why != null) {
+    if (failureReason != null) {
 
       return Optional.of(
-          readinessOf(State.FAILED, withError(UpdateStatus.displayMessage(why), lastError())));
+          readinessOf(
+              State.FAILED, withError(UpdateStatus.displayMessage(failureReason), lastError())));
     }
     return maxSlotRestarts() >= MAX_RESTARTS
             && !hasRestartLimit()
@@ -215,13 +216,13 @@ final class ServiceWatch {
       return withLastFailure(
           State.FAILED, "a task has " + how + ", and its restart policy allows no other");
     }
-    List<Task> live = awaited.stream().filter(Task::isWanted).toList();
+    List<Task> wanted = awaited.stream().filter(Task::isWanted).toList();
     if (recoveryDeadlines().anyMatch(deadline -> !now.isBefore(deadline))) {
       return readinessOf(
           State.FAILED,
           TaskStatus.HEALTH_CHECK_FAILS + "; with --no-rollback it would keep running");
     }
-    if (!isPlannerIdle || live.stream().anyMatch(task -> !task.isServing())) {
+    if (!isPlannerIdle || wanted.stream().anyMatch(task -> !task.isServing())) {
       return new Readiness(
           maxSlotRestarts() > 0 ? State.RETRYING : State.STARTING,
           withError(progressMessage(), waitReason()),
@@ -231,7 +232,7 @@ final class ServiceWatch {
     if (isUpdating) {
       return new Readiness(State.MONITORING, updateMessage(), serviceIndex(), nextDeadline());
     }
-    return live.stream()
+    return wanted.stream()
         .map(this::monitoredUntil)
         .max(Instant::compareTo)
         .filter(now::isBefore)
@@ -419,7 +420,7 @@ final class ServiceWatch {
     if (canaries.isPresent()) {
       return canaries.get().describe();
     }
-    long all =
+    long total =
         service.spec().replicas().orElseGet(() -> currentTasks().filter(Task::isRunnable).count());
     return "%d of %d tasks %s"
         .formatted(
@@ -427,7 +428,7 @@ final class ServiceWatch {
                 .filter(task -> task.isRunning() || hasExitedAsIntended(task))
                 .filter(this::isUpToDate)
                 .count(),
-            all,
+            total,
             replacesTasks() ? "replaced" : "are up");
   }
 

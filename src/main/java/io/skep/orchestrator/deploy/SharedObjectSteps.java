@@ -75,7 +75,7 @@ public final class SharedObjectSteps {
    * Returns the persistence IDs of new payloads that do not exist, whose keys must be destroyed.
    */
   static List<String> keysToDestroy(SwarmView view, StackChanges changes) {
-    return changes.created().stream()
+    return changes.objectsToCreate().stream()
         .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))
         .map(SharedObject::persistenceId)
         .toList();

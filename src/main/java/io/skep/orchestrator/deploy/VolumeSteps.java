@@ -42,7 +42,7 @@ public record VolumeSteps(SwarmView view, StackChanges changes) {
   public List<String> existingNames() {
     return storedVolumes()
         .map(Versioned::value)
-        .filter(Volume::holdsItsName)
+        .filter(Volume::occupiesName)
         .map(Volume::name)
         .toList();
   }

@@ -124,34 +124,37 @@ public final class ImageDelivery {
       needsPause = false;
       return new Step.Pause();
     }
-    List<NodeId> up = rankedLiveNodes(view);
+    List<NodeId> liveNodes = rankedLiveNodes(view);
     List<NodeId> holders =
-        up.stream().filter(node -> hasImageByNode.getOrDefault(node, false)).toList();
-    List<NodeId> pending =
-        up.stream()
+        liveNodes.stream().filter(node -> hasImageByNode.getOrDefault(node, false)).toList();
+    List<NodeId> pendingTargets =
+        liveNodes.stream()
             .filter(
                 node ->
                     targets.contains(node) && !holders.contains(node) && !isUnavailable(view, node))
             .toList();
-    List<NodeId> unknown = up.stream().filter(node -> !hasImageByNode.containsKey(node)).toList();
+    List<NodeId> unknown =
+        liveNodes.stream().filter(node -> !hasImageByNode.containsKey(node)).toList();
     List<NodeId> unqueried =
         unknown.stream().filter(node -> !unresponsive.containsKey(node)).toList();
-    if (pending.stream().anyMatch(unqueried::contains)) {
+    if (pendingTargets.stream().anyMatch(unqueried::contains)) {
       // A deployment's image is usually new, so also query responsive managers, as likely senders.
       return query(
           unqueried.stream()
               .filter(
                   node ->
-                      pending.contains(node)
+                      pendingTargets.contains(node)
                           || (minCopies != MinCopies.ONE
                               && isManager(view, node)
                               && !node(view, node).isSilent())));
     }
-    boolean needsSpare = minCopies != MinCopies.ONE && holders.size() + pending.size() < 2;
-    List<NodeId> withoutImage = pending.stream().filter(hasImageByNode::containsKey).toList();
+    boolean needsSecondCopy =
+        minCopies != MinCopies.ONE && holders.size() + pendingTargets.size() < 2;
+    List<NodeId> withoutImage =
+        pendingTargets.stream().filter(hasImageByNode::containsKey).toList();
     boolean needsSender =
         holders.isEmpty() || withoutImage.stream().anyMatch(to -> senders(holders, to).isEmpty());
-    if ((needsSender || needsSpare) && !unqueried.isEmpty()) {
+    if ((needsSender || needsSecondCopy) && !unqueried.isEmpty()) {
       // Query the managers first, because images are built there.
       List<NodeId> managers = unqueried.stream().filter(node -> isManager(view, node)).toList();
       return query((managers.isEmpty() ? unqueried : managers).stream());
@@ -166,7 +169,8 @@ public final class ImageDelivery {
           ? retryQuery(unknown, () -> notFoundMessage(view, unknown))
           : new Step.End(undeliveredMessage(view, stuck));
     }
-    List<NodeId> candidates = needsSpare ? spareCandidates(view, up, holders) : List.of();
+    List<NodeId> candidates =
+        needsSecondCopy ? secondCopyCandidates(view, liveNodes, holders) : List.of();
     List<NodeId> receivers =
         Stream.concat(
                 withoutImage.stream(),
@@ -177,8 +181,8 @@ public final class ImageDelivery {
     if (!receivers.isEmpty()) {
       return send(holders, receivers);
     }
-    if (!pending.isEmpty()) {
-      return retryQuery(pending, () -> undeliveredMessage(view, pending.getFirst()));
+    if (!pendingTargets.isEmpty()) {
+      return retryQuery(pendingTargets, () -> undeliveredMessage(view, pendingTargets.getFirst()));
     }
     return candidates.isEmpty() || minCopies != MinCopies.TWO
         ? new Step.End("")
@@ -260,8 +264,9 @@ public final class ImageDelivery {
   }
 
   /** Returns the healthy nodes that could keep a second copy: those with the holder's platform. */
-  private List<NodeId> spareCandidates(SwarmView view, List<NodeId> up, List<NodeId> holders) {
-    return up.stream()
+  private List<NodeId> secondCopyCandidates(
+      SwarmView view, List<NodeId> liveNodes, List<NodeId> holders) {
+    return liveNodes.stream()
         .filter(id -> !holders.contains(id) && !isUnavailable(view, id))
         // False: ignore problems that affect only networks.
         .filter(id -> BlockedNodes.preventingStart(node(view, id), false).findAny().isEmpty())

@@ -123,7 +123,7 @@ public sealed interface ImageNeed {
     return view.service(id).filter(_ -> view.supports(Feature.IMAGE_SENDING)).stream()
         .map(Versioned::value)
         .flatMap(it -> Stream.concat(Stream.of(it.spec()), Stream.ofNullable(it.previousSpec())))
-        .flatMap(spec -> PinnedImage.in(spec.taskTemplate()).stream())
+        .flatMap(spec -> PinnedImage.ofTask(spec.taskTemplate()).stream())
         .distinct()
         .map(image -> new OfService(id, image));
   }
@@ -152,6 +152,6 @@ public sealed interface ImageNeed {
             || !task.isWanted()
             || !view.supports(Feature.IMAGE_SENDING)
         ? Optional.empty()
-        : PinnedImage.in(task.spec()).map(image -> new OfTasks(node, image));
+        : PinnedImage.ofTask(task.spec()).map(image -> new OfTasks(node, image));
   }
 }

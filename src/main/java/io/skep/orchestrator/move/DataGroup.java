@@ -89,7 +89,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                 record -> !record.state().isLost() && local.currentNode(record.host()).equals(node))
             .flatMap(
                 record ->
-                    local.users().usersThatLeft(record).map(user -> leftBehind(record, user)));
+                    local.users().usersThatMovedAway(record).map(user -> leftBehind(record, user)));
     return Stream.concat(on(view, node).stream().filter(it -> it.isNeeded(view)), abandoned)
         .toList();
   }
@@ -164,7 +164,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
   }
 
   /** Returns the tasks of a slot, the oldest first. */
-  static Stream<Task> tasks(SwarmView view, String service, long slot) {
+  static Stream<Task> slotTasks(SwarmView view, String service, long slot) {
     return view.serviceNamed(service).stream()
         .flatMap(id -> view.tasksOf(id).stream())
         .flatMap(id -> view.task(id).stream())
@@ -210,7 +210,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
         uses.stream()
             .filter(
                 use ->
-                    tasks(view, use.service(), use.slot())
+                    slotTasks(view, use.service(), use.slot())
                         .anyMatch(task -> task.desired() != TaskState.REMOVE))
             .toList();
     return (withTasks.isEmpty() ? uses : withTasks)
@@ -228,7 +228,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
 
   /** Returns each slot's placement requirements, except for slots not tied to their data. */
   public static List<MoveTargets.MovingSlot> movingSlots(SwarmView view, List<Use> uses) {
-    Map<String, MoveTargets.MovingSlot> movers = new TreeMap<>();
+    Map<String, MoveTargets.MovingSlot> slots = new TreeMap<>();
     for (Use use : uses) {
       Service service = service(view, use.service()).orElse(null);
       TaskSpec template = service == null ? null : service.spec().taskTemplate();
@@ -236,7 +236,7 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
           && template != null
           && !(DataPolicy.of(service.spec()) instanceof DataPolicy.MoveFreely)) {
         Task task =
-            tasks(view, use.service(), use.slot())
+            slotTasks(view, use.service(), use.slot())
                 .filter(Task::isRunnable)
                 .reduce((_, later) -> later)
                 .orElse(null);
@@ -246,9 +246,9 @@ public record DataGroup(List<Use> uses, Set<String> written, String obstacle) {
                 service.revision(),
                 template,
                 service.spec().endpointSpec());
-        movers.put(use.slotName(), new MoveTargets.MovingSlot(use.slotName(), group, task));
+        slots.put(use.slotName(), new MoveTargets.MovingSlot(use.slotName(), group, task));
       }
     }
-    return List.copyOf(movers.values());
+    return List.copyOf(slots.values());
   }
 }

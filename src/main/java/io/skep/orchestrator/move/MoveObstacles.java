@@ -80,7 +80,7 @@ final class MoveObstacles {
     LocalData data = new LocalData(view);
     return volumes.stream()
         .flatMap(name -> data.find(node, name).stream())
-        .filter(record -> !data.users().isLeftoverOfJobs(record))
+        .filter(record -> !data.users().isEmptyJobVolume(record))
         .flatMap(
             record ->
                 data.currentUsers(record).stream()

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slotName such as {@code db.1}, or a service whose slots all move together; empty for all
  *     data of a node
- * @param serviceName returns the name of the service that a name or an ID stands for
+ * @param resolveService returns the name of the service that a name or an ID stands for
  */
-public record MoveSelection(SwarmView view, String slotName, UnaryOperator<String> serviceName) {
+public record MoveSelection(SwarmView view, String slotName, UnaryOperator<String> resolveService) {
   private static final Pattern SLOT_NAME = Pattern.compile("(.+)\\.(\\d{1,9})");
   private static final int MAX_SLOTS_LISTED = 5; // in an error message
 
   private record ServiceSlot(String service, long number) {}
 
-  public NodeId sourceNode() {
+  public NodeId nodeWithData() {
     ServiceSlot slot = resolveSlot();
     return DataGroup.nodeOf(view, slot.service(), slot.number())
         .orElseThrow(
@@ -51,11 +51,11 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
             .toList();
     if (groups.isEmpty()) {
       throw new MoveRefusedException(
-          sourceNode().equals(node)
+          nodeWithData().equals(node)
               ? "%s needs none of its data: it mounts no volume that it has written to, or has %s=freely"
                   .formatted(slotName, DataPolicy.LABEL)
               : "%s has its data on %s, not on %s"
-                  .formatted(slotName, nodeName.apply(sourceNode()), nodeName.apply(node)));
+                  .formatted(slotName, nodeName.apply(nodeWithData()), nodeName.apply(node)));
     }
     return groups;
   }
@@ -84,7 +84,7 @@ public record MoveSelection(SwarmView view, String slotName, UnaryOperator<Strin
   private ServiceSlot resolveSlot() {
     Matcher parts = SLOT_NAME.matcher(slotName);
     boolean hasNumber = parts.matches();
-    String service = serviceName.apply(hasNumber ? parts.group(1) : slotName);
+    String service = resolveService.apply(hasNumber ? parts.group(1) : slotName);
     // The service's slots that are recorded as having written to local volumes.
     Set<Long> slots = new TreeSet<>(view.shared().homes().of(service).keySet());
     if (slots.isEmpty()) {

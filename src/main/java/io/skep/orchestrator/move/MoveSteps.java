@@ -174,7 +174,8 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
 
   /** Returns the host's current node ID, which changes if it rejoins; empty if down or gone. */
   private Optional<NodeId> liveNode(Host host) {
-    return Moves.node(view, host).filter(it -> !view.node(it).orElseThrow().value().isDown());
+    return Moves.currentNode(view, host)
+        .filter(it -> !view.node(it).orElseThrow().value().isDown());
   }
 
   private static MoveStep waitForHost(Host host, String work) {
@@ -243,7 +244,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
    */
   private Optional<MoveStep> waitForTasksToStop() {
     Stream<Task> unplaced =
-        slots().stream()
+        movingUses().stream()
             .map(Use::service)
             .distinct()
             .flatMap(service -> view.serviceNamed(service).stream())
@@ -255,14 +256,15 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
             // Runnable: desired to run, and not ended.
             .filter(task -> task.isRunnable() && task.nodeId() == null && isMoving(task))
             .filter(task -> !runsToCompletion(task));
-    List<Task> all = Stream.concat(tasksUsingVolumes().map(Versioned::value), unplaced).toList();
-    return all.stream()
+    List<Task> pendingTasks =
+        Stream.concat(tasksUsingVolumes().map(Versioned::value), unplaced).toList();
+    return pendingTasks.stream()
         .filter(task -> task.isWanted() && !isStoppedForMove(task)) // wanted: desired to run
         .map(task -> abort(task.serviceName() + " has begun to use the volumes"))
         .findFirst()
         .or(
             () ->
-                all.stream()
+                pendingTasks.stream()
                     .findFirst()
                     .map(task -> new MoveStep.Wait(task.slotName() + " stops")));
   }
@@ -281,7 +283,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
   }
 
   /** Returns the planned slots, and those that have since begun to share a moving volume. */
-  private List<Use> slots() {
+  private List<Use> movingUses() {
     return Stream.concat(
             move().currentPart().uses().stream(),
             DataGroup.on(view, move().spec().from().id()).stream()
@@ -292,17 +294,17 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
   }
 
   /** Returns the tasks whose images the target needs before any task stops. */
-  public List<Task> tasks() {
-    return DataGroup.movingSlots(view, slots()).stream()
-        .flatMap(mover -> Stream.ofNullable(mover.task()))
+  public List<Task> movingTasks() {
+    return DataGroup.movingSlots(view, movingUses()).stream()
+        .flatMap(slot -> Stream.ofNullable(slot.task()))
         .toList();
   }
 
   /** Returns the step after the first copy: proceed, or abort if fresh reports show a problem. */
   public MoveStep afterLiveCopy(VolumeSurvey source, VolumeSurvey target) {
-    MoveStep due = next();
-    if (!due.equals(new MoveStep.Copy(false))) {
-      return due;
+    MoveStep expected = next();
+    if (!expected.equals(new MoveStep.Copy(false))) {
+      return expected;
     }
     Part part = move().currentPart();
     String prefix = part.to().hostname() + ": ";
@@ -315,7 +317,7 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
         .or(
             () ->
                 new MoveTargets(view)
-                    .refusal(part.to().id(), DataGroup.movingSlots(view, slots()))
+                    .refusal(part.to().id(), DataGroup.movingSlots(view, movingUses()))
                     .map(prefix::concat))
         .map(MoveSteps::abort)
         .orElse(finishPhase(new MoveEvent.DataCopied(move().part())));
@@ -323,16 +325,16 @@ public record MoveSteps(SwarmView view, MoveId id, Versioned<Move> versionedMove
 
   /** Returns the step after the final copy. The copy is void if a task may have started since. */
   public MoveStep afterFinalCopy() {
-    MoveStep due = next();
-    return due.equals(new MoveStep.Copy(true))
+    MoveStep expected = next();
+    return expected.equals(new MoveStep.Copy(true))
         ? finishPhase(new MoveEvent.CopyVerified(move().part()))
-        : due;
+        : expected;
   }
 
   /** Returns a message if a moving slot has gained a volume that the move would leave behind. */
   private Optional<String> unplannedVolume() {
     Part part = move().currentPart();
-    List<String> slots = slots().stream().map(Use::slotName).toList();
+    List<String> slots = movingUses().stream().map(Use::slotName).toList();
     List<DataGroup> groups =
         DataGroup.on(view, move().spec().from().id()).stream()
             .filter(group -> !Collections.disjoint(group.slotNames(), slots))

@@ -18,7 +18,7 @@ public record Interruption(String why, long cause) {
   /** Returns the interruption of a task; empty if the task may keep running. */
   public static Optional<Interruption> of(SwarmView view, Versioned<Task> versioned) {
     Task task = versioned.value();
-    ServiceId owner = OneOffNames.originService(task.serviceId());
+    ServiceId owner = OneOffNames.realServiceId(task.serviceId());
     if (view.service(owner).isEmpty()) {
       long removal = view.removalIndex("service", owner.value()).orElse(versioned.createdIndex());
       return Optional.of(new Interruption("its service was removed", removal));

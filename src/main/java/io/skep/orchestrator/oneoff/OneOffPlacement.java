@@ -44,9 +44,9 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
           "slot: %d (expected: %s)"
               .formatted(slot, first == 0 ? "none for a job or a global service" : "1 to " + last));
     }
-    Optional<String> obstacle = Optional.ofNullable(node).flatMap(this::obstacle);
-    if (obstacle.isPresent()) {
-      return new Refused("the node " + obstacle.get());
+    Optional<String> whyUnusable = Optional.ofNullable(node).flatMap(this::whyUnusable);
+    if (whyUnusable.isPresent()) {
+      return new Refused("the node " + whyUnusable.get());
     }
     long chosen = slot != null ? slot : node == null ? first : slotOn(node, first, last);
     return home(chosen)
@@ -74,18 +74,18 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
 
   private Choice atHome(long slot, SlotData.Home home, @Nullable NodeId requestedNode) {
     NodeId host = currentNode(home);
-    Optional<String> obstacle =
+    Optional<String> whyUnusable =
         requestedNode == null || requestedNode.equals(host)
-            ? obstacle(host)
+            ? whyUnusable(host)
             : Optional.of("is not the chosen node");
-    if (obstacle.isEmpty()) {
+    if (whyUnusable.isEmpty()) {
       return new Placed(slot, host);
     }
     return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely // may run without its data
         ? new Placed(slot, requestedNode)
         : new Refused(
             "volume %s is on %s, which %s"
-                .formatted(home.volume(), home.hostname(), obstacle.get()));
+                .formatted(home.volume(), home.hostname(), whyUnusable.get()));
   }
 
   private NodeId currentNode(SlotData.Home home) {
@@ -106,7 +106,7 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
     return view.tasksOf(id).stream()
         .sorted()
         .map(task -> view.task(task).orElseThrow().value())
-        .filter(task -> task.nodeId() != null && obstacle(task.nodeId()).isEmpty())
+        .filter(task -> task.nodeId() != null && whyUnusable(task.nodeId()).isEmpty())
         .filter(
             task ->
                 task.resources() == null || task.resources().isEmpty() || spec.writesToStorage())
@@ -120,7 +120,7 @@ record OneOffPlacement(SwarmView view, ServiceId id, ServiceSpec spec, TaskSpec 
         .orElse(null);
   }
 
-  private Optional<String> obstacle(NodeId candidate) {
+  private Optional<String> whyUnusable(NodeId candidate) {
     Node node = view.node(candidate).map(Versioned::value).orElse(null);
     if (node == null) {
       return Optional.of("has left the swarm");

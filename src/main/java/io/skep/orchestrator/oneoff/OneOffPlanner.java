@@ -123,7 +123,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
     boolean mayContinue =
         task.isRunnable()
             && !Interruption.isNodeLost(view, task)
-            && view.service(OneOffNames.originService(task.serviceId())).isPresent();
+            && view.service(OneOffNames.realServiceId(task.serviceId())).isPresent();
     return NodeDrain.of(view, task.nodeId()).filter(drain -> mayContinue && !drain.isOver(now));
   }
 
@@ -173,7 +173,7 @@ public final class OneOffPlanner implements Planner<ServiceId> {
   private static Set<ServiceId> owners(Stream<ServiceId> ofTasks) {
     return ofTasks
         .filter(OneOffNames::isOneOff)
-        .map(OneOffNames::originService)
+        .map(OneOffNames::realServiceId)
         .collect(Collectors.toSet());
   }
 }

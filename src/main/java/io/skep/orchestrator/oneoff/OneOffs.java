@@ -134,7 +134,7 @@ public final class OneOffs {
   /** Returns the one-off tasks of a service, the newest first. */
   public static List<TaskId> of(SwarmView view, ServiceId owner) {
     return view.tasksByService().keySet().stream()
-        .filter(id -> OneOffNames.isOneOff(id) && OneOffNames.originService(id).equals(owner))
+        .filter(id -> OneOffNames.isOneOff(id) && OneOffNames.realServiceId(id).equals(owner))
         .flatMap(id -> view.tasksOf(id).stream())
         .sorted(Comparator.comparingLong(id -> -view.task(id).orElseThrow().createdIndex()))
         .toList();

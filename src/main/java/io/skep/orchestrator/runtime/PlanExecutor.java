@@ -231,11 +231,11 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
     BooleanSupplier isCurrent = () -> planner.revision(liveView.current(), key) == revision;
     getContext()
         .pipeToSelf(
-            sendAll(creating, clockOffset, isCurrent),
-            (changes, failure) ->
-                changes != null && changes.size() < creating.size()
+            sendAndGetEffects(creating, clockOffset, isCurrent),
+            (effects, failure) ->
+                effects != null && effects.size() < creating.size()
                     ? new Executed<>(key, true)
-                    : new CreationsDone<>(key, plan, clockOffset, hadEffect(changes)));
+                    : new CreationsDone<>(key, plan, clockOffset, hadEffect(effects)));
   }
 
   private void sendRemaining(CreationsDone<K> created) {
@@ -243,13 +243,13 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
         created.plan().commands().stream().filter(command -> !command.creates()).toList();
     getContext()
         .pipeToSelf(
-            sendAll(rest, created.clockOffset(), () -> true),
-            (changes, failure) ->
-                new Executed<>(created.key(), created.changed() || hadEffect(changes)));
+            sendAndGetEffects(rest, created.clockOffset(), () -> true),
+            (effects, failure) ->
+                new Executed<>(created.key(), created.changed() || hadEffect(effects)));
   }
 
-  private static boolean hadEffect(@Nullable List<Boolean> changes) {
-    return changes != null && changes.contains(true);
+  private static boolean hadEffect(@Nullable List<Boolean> effects) {
+    return effects != null && effects.contains(true);
   }
 
   /** Plans again immediately, or after a delay if the last plan had no effect. */
@@ -278,7 +278,7 @@ public final class PlanExecutor<K> extends AbstractBehavior<PlanExecutor.Message
             liveView.whenReached(committedIndex.getAsLong()), (seen, failure) -> new Due<>(key));
   }
 
-  private CompletionStage<List<Boolean>> sendAll(
+  private CompletionStage<List<Boolean>> sendAndGetEffects(
       List<PlannedCommand> planned, long clockOffset, BooleanSupplier shouldContinue) {
     return Batches.send(
         planned,

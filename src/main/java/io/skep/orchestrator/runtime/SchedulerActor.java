@@ -199,7 +199,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
                 Batches.send(
                     unplaceable,
                     waiting -> send(view, waiting.task(), reportReason(waiting, now), now)),
-                (results, explained) -> results.stream().flatMap(Optional::stream).toList());
+                (results, reported) -> results.stream().flatMap(Optional::stream).toList());
     getContext()
         .pipeToSelf(
             unplaced, (list, failure) -> new RoundExecuted(list == null ? List.of() : list));
@@ -229,7 +229,7 @@ public final class SchedulerActor extends AbstractBehavior<SchedulerActor.Messag
                     .map(why -> new Waiting(placed.task(), why))
                     .map(waiting -> send(view, waiting.task(), reportReason(waiting, now), now))
                     .orElseGet(() -> CompletableFuture.completedFuture(commandResult))
-                    .thenApply(explained -> unplaced(placed, commandResult)));
+                    .thenApply(reported -> unplaced(placed, commandResult)));
   }
 
   private static Optional<String> noAddressError(CommandResult commandResult) {

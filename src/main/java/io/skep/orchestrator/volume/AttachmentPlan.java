@@ -25,8 +25,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
               .mapToLong(Versioned::index)
               .reduce(causeIndex, Math::max);
       builder.add(context, new VolumeCommand.UnmountAndDetach(node, attachment.epoch()), lastIndex);
-    } else if (attachment.phase() == Phase.UNMOUNTING
-        && context.nodeAbleToUnmount(attachment).isEmpty()) {
+    } else if (attachment.phase() == Phase.UNMOUNTING && context.liveNodeOf(attachment).isEmpty()) {
       if (context.autoDetachTime(attachment).filter(builder::isDueOrWakeAt).isPresent()) {
         String why = context.node(node).isPresent() ? "the node is down" : "the node was removed";
         // false: the driver must detach it
@@ -36,7 +35,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
       }
     } else if (!attachment.mayHaveAccess()
         && context.node(node).isEmpty()
-        && context.nodeAbleToUnmount(attachment).isEmpty()) {
+        && context.liveNodeOf(attachment).isEmpty()) {
       builder.add(context, new VolumeCommand.ForgetNode(node), causeIndex);
     }
   }

@@ -74,7 +74,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
               .volume()
               .mode()
               .allowsTogether(writes, holder.task().writesTo(forceRemoved.id()))) {
-        builder.interrupt(
+        builder.stopTask(
             holder,
             "volume " + forceRemoved.volume().name() + " was created again",
             user.entry().index());
@@ -128,12 +128,11 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
                         context.view(), it.task(), user.task(), it.node(), user.node()))) {
       holders.forEach(
           holder ->
-              builder.interrupt(
+              builder.stopTask(
                   holder, "volume " + name + " moves to another node", user.entry().index()));
     } else {
       String holder = holders.getFirst().task().slotName();
-      builder.interrupt(
-          user, "volume " + name + " is in use by " + holder, context.entry().index());
+      builder.stopTask(user, "volume " + name + " is in use by " + holder, context.entry().index());
     }
   }
 }

@@ -27,9 +27,9 @@ record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
           "attached to volume which is being drained",
           context.entry().desiredIndex());
     } else if (!context.hasGrant(user) && volume.stage() != Volume.Stage.PRESENT) {
-      builder.interrupt(user, "volume " + volume.name() + " was removed", cause);
+      builder.stopTask(user, "volume " + volume.name() + " was removed", cause);
     } else if (!context.hasGrant(user) && user.hasContainer()) {
-      builder.interrupt(user, "volume " + volume.name() + " was released from its node", cause);
+      builder.stopTask(user, "volume " + volume.name() + " was released from its node", cause);
     }
   }
 

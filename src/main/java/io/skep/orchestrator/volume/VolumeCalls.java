@@ -102,7 +102,7 @@ public final class VolumeCalls {
     NodeId node = attachment.node();
     return step == VolumeStep.MOUNT || step == VolumeStep.UNMOUNT
         ? context
-            .nodeAbleToUnmount(attachment)
+            .liveNodeOf(attachment)
             .map(
                 calledNode ->
                     new VolumeCall(context.id(), step, node, calledNode, attachment.epoch(), tasks))

@@ -88,7 +88,7 @@ record VolumeContext(SwarmView view, VolumeId id, Versioned<Volume> entry, List<
   }
 
   /** Returns the attached node if it is not down, else its machine under a new node ID. */
-  Optional<NodeId> nodeAbleToUnmount(Attachment attachment) {
+  Optional<NodeId> liveNodeOf(Attachment attachment) {
     return Volumes.unmountingNode(view, volume(), attachment);
   }
 

@@ -46,7 +46,7 @@ final class VolumePlanBuilder {
   }
 
   /** Stops a task in a way that does not count against its restart policy. */
-  void interrupt(VolumeTask user, String error, long cause) {
+  void stopTask(VolumeTask user, String error, long cause) {
     if (ended.add(user.id())) {
       setStatus(user, TaskState.SHUTDOWN, TaskStatus.INTERRUPTED, error, cause);
     }

@@ -31,7 +31,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
     VolumeContext context = VolumeContext.of(view, id).orElse(null);
     if (context == null) {
       VolumeContext.users(view, id)
-          .forEach(user -> builder.interrupt(user, "its volume was removed", user.entry().index()));
+          .forEach(user -> builder.stopTask(user, "its volume was removed", user.entry().index()));
       return builder.build();
     }
     TaskStatusPlan statusPlan = new TaskStatusPlan(context, builder);

@@ -42,13 +42,13 @@ public final class VolumeWaits {
     volume.faultOn(null).ifPresent(fault -> all.add(failureMessage(fault, "")));
     context
         .attachedPredecessor(null)
-        .ifPresent(predecessor -> all.add(duplicateMessage(predecessor)));
+        .ifPresent(predecessor -> all.add(predecessorMessage(predecessor)));
     volume.attachments().forEach(each -> problem(context, each).ifPresent(all::add));
     return all;
   }
 
   /** Returns what the replacement of a replica's task would wait for if the task left this node. */
-  public static Optional<String> ofReplacement(
+  public static Optional<String> replacementWaitReason(
       SwarmView view, NodeId node, ServiceId service, long slot) {
     return view.tasksOn(node).stream()
         .sorted()
@@ -108,7 +108,7 @@ public final class VolumeWaits {
     }
     return context
         .attachedPredecessor(volumeTask.node())
-        .map(VolumeWaits::duplicateMessage)
+        .map(VolumeWaits::predecessorMessage)
         .or(
             () ->
                 volume
@@ -127,7 +127,7 @@ public final class VolumeWaits {
         : context.host(volumeTask.node()).isEmpty();
   }
 
-  private static String duplicateMessage(VolumeContext predecessor) {
+  private static String predecessorMessage(VolumeContext predecessor) {
     return "the volume of this name that was removed by force is still attached to "
         + predecessor.volume().attachments().stream()
             .map(each -> each.host().hostname())
@@ -136,7 +136,7 @@ public final class VolumeWaits {
 
   private static Optional<String> problem(VolumeContext context, Attachment attachment) {
     String host = attachment.host().hostname();
-    if (attachment.phase() == Phase.UNMOUNTING && context.nodeAbleToUnmount(attachment).isEmpty()) {
+    if (attachment.phase() == Phase.UNMOUNTING && context.liveNodeOf(attachment).isEmpty()) {
       return Optional.of(lostNodeMessage(context, attachment));
     }
     return context.volume().faultOn(attachment.node()).map(fault -> failureMessage(fault, host));
@@ -155,7 +155,7 @@ public final class VolumeWaits {
             .formatted(
                 whyNotDetached(volume),
                 host,
-                volume.holdsItsName() ? volume.name() : context.id(),
+                volume.occupiesName() ? volume.name() : context.id(),
                 host);
     return "it %s attached to %s (%s), and %s"
         .formatted(

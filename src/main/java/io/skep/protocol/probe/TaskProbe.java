@@ -84,11 +84,11 @@ public record TaskProbe(long nonce, List<String> tasks) {
     return allocateWithHeader(REQUEST, ids.length).put(ids).flip();
   }
 
-  public ByteBuffer encodeResponse(Function<String, Liveness> states) {
+  public ByteBuffer encodeResponse(Function<String, Liveness> stateOfTask) {
     ByteBuffer datagram = allocateWithHeader(RESPONSE, tasks.size());
     for (String task : tasks) {
       datagram.put(
-          switch (states.apply(task)) {
+          switch (stateOfTask.apply(task)) {
             case UNKNOWN -> (byte) 0;
             case RUNNING -> (byte) 1;
             case ENDED -> (byte) 2;

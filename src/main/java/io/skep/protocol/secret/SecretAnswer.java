@@ -24,7 +24,7 @@ public sealed interface SecretAnswer {
     /** Returns the error for creating a secret with this driver, worded as in Docker Swarm. */
     public SpecFault toSpecFault(String driver) {
       String quoted = "plugin " + SpecFaults.quoted(driver);
-      return SpecFault.withoutCode(
+      return SpecFault.withoutGrpcCode(
           equals(DISABLED)
               ? "plugin " + driver + " found but disabled"
               : quoted + " " + (equals(MISSING) ? "not found" : reason));

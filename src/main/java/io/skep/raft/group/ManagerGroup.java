@@ -50,8 +50,8 @@ public final class ManagerGroup implements AutoCloseable {
 
   private final RaftServer server;
   private final RaftGroupId group;
-  private final RemoteChange remote;
-  private final ClientId client = ClientId.randomId();
+  private final RemoteChange remoteChange;
+  private final ClientId clientId = ClientId.randomId();
   private final AtomicLong lastCallId = new AtomicLong();
   private final PeerConnections peerConnections;
   private final PeerAddresses addresses;
@@ -62,14 +62,14 @@ public final class ManagerGroup implements AutoCloseable {
   private ManagerGroup(
       RaftServer server,
       RaftGroupId group,
-      RemoteChange remote,
+      RemoteChange remoteChange,
       RaftMetadataFiles metadataFiles,
       PeerConnections peerConnections,
       PeerRpc.Appenders appenders,
       QuorumCheck quorumCheck) {
     this.server = server;
     this.group = group;
-    this.remote = remote;
+    this.remoteChange = remoteChange;
     this.peerConnections = peerConnections;
     this.addresses = new PeerAddresses(server);
     this.metadataFiles = metadataFiles;
@@ -152,7 +152,7 @@ public final class ManagerGroup implements AutoCloseable {
   public CompletableFuture<RaftClientReply> submit(byte[] entry) {
     var request =
         RaftClientRequest.newBuilder()
-            .setClientId(client)
+            .setClientId(clientId)
             .setServerId(server.getId())
             .setGroupId(group)
             .setCallId(lastCallId.incrementAndGet())
@@ -172,7 +172,7 @@ public final class ManagerGroup implements AutoCloseable {
   public CompletableFuture<RaftClientReply> purgeLog() {
     var request =
         SnapshotManagementRequest.newCreate(
-            client, server.getId(), group, lastCallId.incrementAndGet(), PURGE_TIMEOUT_MILLIS, 1);
+            clientId, server.getId(), group, lastCallId.incrementAndGet(), PURGE_TIMEOUT_MILLIS, 1);
     return server.snapshotManagementAsync(request);
   }
 
@@ -191,14 +191,14 @@ public final class ManagerGroup implements AutoCloseable {
     return quorumCheck.confirm();
   }
 
-  public long term() throws IOException {
+  public long currentTerm() throws IOException {
     return server.getDivision(group).getInfo().getCurrentTerm();
   }
 
-  /** Like {@link #term}, but returns -1 if the member has stopped. */
+  /** Like {@link #currentTerm}, but returns -1 if the member has stopped. */
   public long termIfRunning() {
     try {
-      return term();
+      return currentTerm();
     } catch (IOException e) {
       LOG.debug("{} has stopped and cannot tell its term", server.getId(), e);
       return -1;
@@ -304,7 +304,7 @@ public final class ManagerGroup implements AutoCloseable {
     var arguments = RemoteChange.arguments(from, to);
     var request =
         new SetConfigurationRequest(
-            client, server.getId(), group, lastCallId.incrementAndGet(), arguments);
+            clientId, server.getId(), group, lastCallId.incrementAndGet(), arguments);
     try {
       return server.setConfigurationAsync(request);
     } catch (IOException | RuntimeException e) {
@@ -315,7 +315,7 @@ public final class ManagerGroup implements AutoCloseable {
   /** Like {@link #changeMembers}, but sends the request to the leader and waits for the reply. */
   RaftClientReply changeMembersVia(
       RaftPeer leader, Collection<RaftPeer> from, Collection<RaftPeer> to) throws IOException {
-    return remote.change(leader, from, to);
+    return remoteChange.change(leader, from, to);
   }
 
   /** Transfers leadership. With a null target, steps down so that any member can be elected. */
@@ -323,7 +323,7 @@ public final class ManagerGroup implements AutoCloseable {
     var next = to == null ? null : RaftPeerId.valueOf(to);
     var request =
         new TransferLeadershipRequest(
-            client, server.getId(), group, lastCallId.incrementAndGet(), next, timeoutMillis);
+            clientId, server.getId(), group, lastCallId.incrementAndGet(), next, timeoutMillis);
     try {
       return server.transferLeadershipAsync(request);
     } catch (IOException | RuntimeException e) {

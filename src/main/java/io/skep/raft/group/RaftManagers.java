@@ -39,7 +39,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private final String self;
 
   /** Returns this manager's handle on the Raft group; null while its Raft server is stopped. */
-  private final Supplier<@Nullable ManagerGroup> currentMember;
+  private final Supplier<@Nullable ManagerGroup> localGroup;
 
   private final PeerActivity peerActivity;
   private final CompletableFuture<Void> removedFromGroup = new CompletableFuture<>();
@@ -59,9 +59,9 @@ public final class RaftManagers implements Managers, AutoCloseable {
   private final Duration pollInterval;
 
   public RaftManagers(
-      String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> currentMember) {
+      String self, Duration electionTimeout, Supplier<@Nullable ManagerGroup> localGroup) {
     this.self = self;
-    this.currentMember = currentMember;
+    this.localGroup = localGroup;
     long timeout = electionTimeout.toMillis();
     this.peerActivity =
         new PeerActivity(self, Math.max(MIN_UNREACHABLE_MILLIS, timeout * UNREACHABLE_TIMEOUTS));
@@ -97,7 +97,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   @Override
   public CompletionStage<Long> confirmLeadership() {
-    var group = currentMember.get();
+    var group = localGroup.get();
     return group == null || !group.isAlive()
         ? CompletableFuture.completedStage(soleLeaderTerm)
         : group.confirmLeadership();
@@ -117,7 +117,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   /** Connects to a member at another address, until the group commits a new address for it. */
   @Override
   public void redirect(String id, String address) {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group != null) {
       group.redirect(id, address);
       poll();
@@ -136,7 +136,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
 
   private CompletionStage<Void> change(MembershipChange change) {
     var done = new CompletableFuture<Void>();
-    enqueue(new MembershipChanger(self, currentMember, this::successors), change, done);
+    enqueue(new MembershipChanger(self, localGroup, this::successors), change, done);
     return done;
   }
 
@@ -182,13 +182,13 @@ public final class RaftManagers implements Managers, AutoCloseable {
     }
     return successors().stream()
         .findFirst()
-        .map(this::handOver)
+        .map(this::handOverTo)
         .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 
   /** Offers the leadership to each other manager once, until one takes it. Does not block. */
   public void offerLeadership() {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group == null) {
       return;
     }
@@ -211,7 +211,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
         queryOrDefault(List.of(), peerActivity::responsiveMembers));
   }
 
-  private CompletionStage<Void> handOver(Manager other) {
+  private CompletionStage<Void> handOverTo(Manager other) {
     LOG.info("{} hands leadership to {}", self, other.id());
     return transferLeadership(other.id())
         .exceptionally(
@@ -261,7 +261,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   private void updateSoleLeaderTerm(GroupSnapshot snapshot) {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group != null && group.isAlive()) {
       boolean alone = snapshot.members().size() == 1 && group.isLeaderReady();
       soleLeaderTerm = alone ? group.termIfRunning() : 0;
@@ -273,7 +273,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
    * with continuous writes such a leader would never step down.
    */
   private void stepDown(GroupSnapshot snapshot) {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group != null
         && snapshot.leader().filter(self::equals).isPresent()
         && group.isLeaderReady()) {
@@ -283,7 +283,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   private void maintainPeers() {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group != null) {
       group.keepConnected();
       group.checkAppenders(); // stops replicating to removed or unresponsive new members
@@ -314,7 +314,7 @@ public final class RaftManagers implements Managers, AutoCloseable {
   }
 
   private <T> T queryOrDefault(T fallback, GroupQuery<T> query) {
-    var group = currentMember.get();
+    var group = localGroup.get();
     if (group == null) {
       return fallback;
     }

@@ -30,10 +30,10 @@ final class BatchingAppender extends GrpcLogAppender {
 
   private final Map<RaftPeerId, LogAppender> appenders;
   private final StickySignal signal = new StickySignal("appender"); // never loses a wake-up
-  private volatile long sentAt = System.nanoTime() - BATCH_INTERVAL_NANOS;
+  private volatile long sentAtNanos = System.nanoTime() - BATCH_INTERVAL_NANOS;
   private volatile long clientWaitingAt = System.nanoTime() - CLIENT_WAIT_NANOS;
   private volatile long matchIndex = -1;
-  private volatile long matchedAt;
+  private volatile long matchedAtNanos;
   private volatile boolean isWithholdingEntries;
 
   BatchingAppender(
@@ -49,7 +49,7 @@ final class BatchingAppender extends GrpcLogAppender {
     updateMatchIndexIfCaughtUp(reply);
     long match = getFollower().getMatchIndex();
     if (match != matchIndex) {
-      matchedAt = System.nanoTime();
+      matchedAtNanos = System.nanoTime();
       matchIndex = match;
     }
   }
@@ -81,7 +81,8 @@ final class BatchingAppender extends GrpcLogAppender {
   }
 
   private FollowerProgress progress(long now) {
-    return new FollowerProgress(now - clientWaitingAt < CLIENT_WAIT_NANOS, matchIndex, matchedAt);
+    return new FollowerProgress(
+        now - clientWaitingAt < CLIENT_WAIT_NANOS, matchIndex, matchedAtNanos);
   }
 
   @Override
@@ -111,7 +112,7 @@ final class BatchingAppender extends GrpcLogAppender {
   @Override
   public boolean hasAppendEntries() {
     return super.hasAppendEntries()
-        && (System.nanoTime() - sentAt >= BATCH_INTERVAL_NANOS
+        && (System.nanoTime() - sentAtNanos >= BATCH_INTERVAL_NANOS
             || !(isWithholdingEntries || canBeDelayed()));
   }
 
@@ -123,7 +124,7 @@ final class BatchingAppender extends GrpcLogAppender {
     }
     var request = super.newAppendEntriesRequest(callId, heartbeat);
     if (request != null && request.getEntriesCount() > 0) {
-      sentAt = System.nanoTime();
+      sentAtNanos = System.nanoTime();
       var sendable = request.getEntriesList().stream().takeWhile(this::maySend).toList();
       isWithholdingEntries = sendable.size() < request.getEntriesCount();
       if (isWithholdingEntries) {
@@ -152,12 +153,12 @@ final class BatchingAppender extends GrpcLogAppender {
 
   @Override
   public GrpcServicesImpl getServerRpc() {
-    return (GrpcServicesImpl) JointElections.transportOf(getServer().getRaftServer());
+    return (GrpcServicesImpl) JointElections.unwrappedRpc(getServer().getRaftServer());
   }
 
   @Override
   public long getWaitTimeMs() {
-    long remainingNanos = sentAt + BATCH_INTERVAL_NANOS - System.nanoTime();
+    long remainingNanos = sentAtNanos + BATCH_INTERVAL_NANOS - System.nanoTime();
     long defaultMillis = super.getWaitTimeMs();
     return remainingNanos > 0
         ? Math.min(defaultMillis, TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1)

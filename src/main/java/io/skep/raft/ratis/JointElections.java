@@ -37,7 +37,7 @@ public final class JointElections implements InvocationHandler {
   }
 
   /** Returns the server's transport without this proxy. */
-  static RaftServerRpc transportOf(RaftServer server) {
+  static RaftServerRpc unwrappedRpc(RaftServer server) {
     var rpc = server.getServerRpc();
     return rpc instanceof Proxy && Proxy.getInvocationHandler(rpc) instanceof JointElections wrapper
         ? wrapper.transport

@@ -34,15 +34,15 @@ public final class LogInspection {
     var segments = segments(directory);
     long next = -1;
     for (var segment : segments) {
-      if (next >= 0 && segment.first() != next) {
+      if (next >= 0 && segment.firstIndex() != next) {
         throw new LogCorruptException(
             segment.file(),
             0,
-            "begins with entry " + segment.first() + " (expected: " + next + ")");
+            "begins with entry " + segment.firstIndex() + " (expected: " + next + ")");
       }
       next = check(segment);
     }
-    return segments.isEmpty() ? Extent.EMPTY : new Extent(segments.getFirst().first(), next);
+    return segments.isEmpty() ? Extent.EMPTY : new Extent(segments.getFirst().firstIndex(), next);
   }
 
   /** The indexes of a log's first entry and of the next to be appended; -1 if it is empty. */
@@ -81,13 +81,13 @@ public final class LogInspection {
   private static long check(Segment segment) throws IOException {
     var content = SegmentFile.read(segment.file());
     if (segment.isOpen() && content.isBlank()) {
-      return segment.first();
+      return segment.firstIndex();
     }
     if (!content.hasHeader()) {
       throw new LogCorruptException(segment.file(), 0, "the header is damaged");
     }
     int offset = SegmentFile.HEADER.length;
-    long index = segment.first();
+    long index = segment.firstIndex();
     while (!content.endsAt(offset)) {
       int end = content.endOfRecord(offset);
       if (end < 0) { // the record is damaged
@@ -102,9 +102,9 @@ public final class LogInspection {
       index++;
       offset = end;
     }
-    if (!segment.isOpen() && index != segment.last() + 1) {
+    if (!segment.isOpen() && index != segment.lastIndex() + 1) {
       throw new LogCorruptException(
-          segment.file(), offset, "ends before entry " + index + " of " + segment.last());
+          segment.file(), offset, "ends before entry " + index + " of " + segment.lastIndex());
     }
     return index;
   }
@@ -145,13 +145,13 @@ public final class LogInspection {
         }
       }
     }
-    found.sort(Comparator.comparingLong(Segment::first));
+    found.sort(Comparator.comparingLong(Segment::firstIndex));
     return found;
   }
 
-  record Segment(Path file, long first, long last) {
+  record Segment(Path file, long firstIndex, long lastIndex) {
     boolean isOpen() {
-      return last == Long.MAX_VALUE;
+      return lastIndex == Long.MAX_VALUE;
     }
   }
 }

@@ -58,7 +58,7 @@ public final class PeerAddresses {
   }
 
   private void replaceAddress(RaftPeer member) {
-    if (JointElections.transportOf(server) instanceof RaftServerRpcWithProxy<?, ?> rpc) {
+    if (JointElections.unwrappedRpc(server) instanceof RaftServerRpcWithProxy<?, ?> rpc) {
       PeerProxyMap<?> proxies = rpc.getProxies();
       try {
         Object old;

@@ -24,14 +24,14 @@ public final class RaftLogReader {
       throws IOException {
     long nextIndex = fromIndex;
     for (var segment : LogInspection.segments(directory)) {
-      if (segment.last() < nextIndex) {
+      if (segment.lastIndex() < nextIndex) {
         continue;
       }
-      if (segment.first() > nextIndex) {
+      if (segment.firstIndex() > nextIndex) {
         throw new LogCorruptException(
             segment.file(),
             0,
-            "begins with entry " + segment.first() + " (expected: " + nextIndex + ")");
+            "begins with entry " + segment.firstIndex() + " (expected: " + nextIndex + ")");
       }
       nextIndex = read(segment, nextIndex, consumer);
     }

@@ -90,7 +90,7 @@ final class SegmentFile {
   boolean isTornAt(int offset, long expectedRaftIndex) {
     if (hasValidRecordAfter(offset)
         || isOnlySizeDamaged(offset)
-        || !beginsAsEntry(offset, expectedRaftIndex)) {
+        || !startsLikeEntry(offset, expectedRaftIndex)) {
       return false;
     }
     var size = sizeAt(offset);
@@ -103,7 +103,7 @@ final class SegmentFile {
   }
 
   /** Whether the written part of the entry has the expected index, or is too short to tell. */
-  private boolean beginsAsEntry(int offset, long expectedIndex) {
+  private boolean startsLikeEntry(int offset, long expectedIndex) {
     var size = sizeAt(offset);
     if (size == null || dataEnd - size.bodyOffset() < FIRST_FIELDS_BYTES) {
       return true;

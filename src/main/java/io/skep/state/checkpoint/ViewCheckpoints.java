@@ -185,10 +185,10 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
       return SwarmView.empty();
     }
     try (InputStream disk = new BufferedInputStream(Files.newInputStream(file.path()));
-        InputStream sealed = SealedBlocks.reader(disk, file.name(), cipher);
-        DataInputStream in = new DataInputStream(new InflaterInputStream(sealed))) {
-      String event = in.readUTF();
-      if (event.equals(eventFingerprint(index))) {
+        InputStream decrypting = SealedBlocks.reader(disk, file.name(), cipher);
+        DataInputStream in = new DataInputStream(new InflaterInputStream(decrypting))) {
+      String fingerprint = in.readUTF();
+      if (fingerprint.equals(eventFingerprint(index))) {
         return ViewFormat.read(in);
       }
       LOG.info("checkpoint {} belongs to another log; deleted", file.path());
@@ -233,13 +233,14 @@ public final class ViewCheckpoints implements ViewArchive, AutoCloseable {
     long startNanos = System.nanoTime();
     CheckpointFile file = CheckpointFile.inDirectory(directory, view.index(), latestEventTime);
     Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (AtomicFile next = AtomicFile.open(file.path(), AtomicFile.PUBLIC)) {
-      try (OutputStream sealed = SealedBlocks.writer(next.out(), file.name(), cipher);
-          DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(sealed, deflater))) {
+    try (AtomicFile output = AtomicFile.open(file.path(), AtomicFile.PUBLIC)) {
+      try (OutputStream encrypting = SealedBlocks.writer(output.out(), file.name(), cipher);
+          DataOutputStream out =
+              new DataOutputStream(new DeflaterOutputStream(encrypting, deflater))) {
         out.writeUTF(eventFingerprint(view.index()));
         ViewFormat.write(view, out);
       }
-      next.rename();
+      output.rename();
       Long previousIndex = files.lowerKey(file.index());
       files.put(file.index(), file);
       thinOut();

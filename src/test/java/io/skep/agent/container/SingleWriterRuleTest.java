@@ -182,7 +182,7 @@ final class SingleWriterRuleTest extends AgentBench {
     HostDaemons ours = new HostDaemons(Tasks.NODE, TmpfsDirectory.at(memory), () -> false);
     assertThat(ours.isLive(other.value())).isFalse();
     try (EngineCalls calls = new EngineCalls(1, 1)) {
-      var _ = calls.runWithoutLimits(theirs::holdLock);
+      var _ = calls.runWithoutTimeout(theirs::holdLock);
       await().until(() -> ours.isLive(other.value()));
     }
     await().until(() -> !seesLive(memory, other));
@@ -194,9 +194,9 @@ final class SingleWriterRuleTest extends AgentBench {
     HostDaemons first = new HostDaemons(other, TmpfsDirectory.at(memory), () -> false);
     HostDaemons later = new HostDaemons(Tasks.NODE, TmpfsDirectory.at(memory), () -> false);
     try (EngineCalls calls = new EngineCalls(1, 1)) {
-      var _ = calls.runWithoutLimits(first::holdLock);
+      var _ = calls.runWithoutTimeout(first::holdLock);
       await().until(() -> seesLive(memory, other));
-      var _ = calls.runWithoutLimits(later::holdLock);
+      var _ = calls.runWithoutTimeout(later::holdLock);
       await().until(() -> Files.exists(memory.resolve(other + "/seen-by-" + Tasks.NODE)));
     }
     await().until(() -> !seesLive(memory, other) && !seesLive(memory, Tasks.NODE));

@@ -39,13 +39,13 @@ final class DefaultRouteTest {
   @Test
   void itComesBehindOverlaysOnlyWhereNoOtherNetworkHasADefaultRoute() {
     DefaultRoute overlay = new DefaultRoute(DefaultRoute.Kind.GATEWAY_NETWORK, 0);
-    assertThat(DefaultRoute.lowerIfSameRoute(0, List.of(overlay))).isEqualTo(-1);
+    assertThat(DefaultRoute.lowerIfRoutesUnchanged(0, List.of(overlay))).isEqualTo(-1);
     assertThat(
-            DefaultRoute.lowerIfSameRoute(
+            DefaultRoute.lowerIfRoutesUnchanged(
                 0, List.of(overlay, new DefaultRoute(DefaultRoute.Kind.OWN_GATEWAY, -1))))
         .isZero();
     assertThat(
-            DefaultRoute.lowerIfSameRoute(
+            DefaultRoute.lowerIfRoutesUnchanged(
                 1, List.of(new DefaultRoute(DefaultRoute.Kind.GATEWAY_NETWORK, 1))))
         .isOne();
   }

@@ -72,7 +72,7 @@ final class EngineCallsTest {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     CompletableFuture<String> call =
-        calls.runWithoutLimits(
+        calls.runWithoutTimeout(
             () -> {
               begun.countDown();
               try {
@@ -89,9 +89,9 @@ final class EngineCallsTest {
 
   @Test
   void closingEndsWhatRunsAndRefusesMore() {
-    CompletableFuture<String> call = calls.runWithoutLimits(EngineCallsTest::hang);
+    CompletableFuture<String> call = calls.runWithoutTimeout(EngineCallsTest::hang);
     calls.close();
     assertThatThrownBy(() -> await(call)).isNotNull();
-    assertThat(calls.runWithoutLimits(() -> "more").isCancelled()).isTrue();
+    assertThat(calls.runWithoutTimeout(() -> "more").isCancelled()).isTrue();
   }
 }

@@ -264,9 +264,9 @@ class VolumeMovesTest {
       Inventory found =
           new Inventory(
               List.of(new Inventory.Volume("db", false, "")), List.of(), List.of(), List.of());
-      assertThat(later.files().movedVolumes().withoutMovedAway(found).volumes()).isEmpty();
+      assertThat(later.files().movedVolumes().dropMovedVolumes(found).volumes()).isEmpty();
       write(a, "db", "copied back by hand");
-      assertThat(later.files().movedVolumes().withoutMovedAway(found)).isEqualTo(found);
+      assertThat(later.files().movedVolumes().dropMovedVolumes(found)).isEqualTo(found);
     }
   }
 

@@ -75,7 +75,8 @@ final class UsageSamplerTest {
   private UsageReport report(int slots, long step, int points, long managerAhead) {
     long end = now + managerAhead;
     return (UsageReport)
-        sampler.answer(new AgentQuestion.ReadUsage(List.of("web"), slots, end, end, step, points));
+        sampler.usageReport(
+            new AgentQuestion.ReadUsage(List.of("web"), slots, end, end, step, points));
   }
 
   @Test
@@ -131,7 +132,9 @@ final class UsageSamplerTest {
 
   @Test
   void aNodeThatDoesNotMeasureSaysSo() {
-    assertThat(sampler(false).answer(new AgentQuestion.ReadUsage(List.of(), 0, now, now, STEP, 1)))
+    assertThat(
+            sampler(false)
+                .usageReport(new AgentQuestion.ReadUsage(List.of(), 0, now, now, STEP, 1)))
         .isEqualTo(new AgentAnswer.Unable("skep.usage.enabled is off there"));
   }
 }

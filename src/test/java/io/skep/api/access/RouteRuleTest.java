@@ -46,7 +46,7 @@ final class RouteRuleTest {
     assertThat(rule.scope()).isEqualTo(RouteRule.Scope.ALL);
     assertThat(rule.actions(rule.kind(), null)).containsExactly(onHost);
     assertThat(Policy.BUILT_IN_ROLES.keySet())
-        .filteredOn(role -> new Rights(Policy.BUILT_IN_ROLES.get(role)).allowsSome(onHost))
+        .filteredOn(role -> new Rights(Policy.BUILT_IN_ROLES.get(role)).allowsOnSome(onHost))
         .containsExactly("admin");
   }
 }

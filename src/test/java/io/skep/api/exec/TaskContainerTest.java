@@ -98,7 +98,7 @@ final class TaskContainerTest {
     assertThat(named("cafe")).isEqualTo(named("shop_db.1")).hasValue("shop_db.1.t1");
     assertThat(named("shop-db-2")).hasValue("shop_db.2.t2");
     assertThat(named("shop-db-1")).isEmpty();
-    assertThat(new DisplayNames(world.view()).newestTaskIn("cafe")).hasValue(new TaskId("t1"));
+    assertThat(new DisplayNames(world.view()).newestTaskInSlot("cafe")).hasValue(new TaskId("t1"));
   }
 
   @ParameterizedTest

@@ -94,7 +94,8 @@ final class ManagerGateTest {
     ApiRequest limited = request().withReadRights(new Rights(List.of()));
     waiting.complete(null);
     Handler list =
-        LimitedReads.filteredRead(gate, request -> CompletableFuture.completedFuture(services()));
+        LimitedReads.localIfRestricted(
+            gate, request -> CompletableFuture.completedFuture(services()));
     assertThat(list.handle(limited).toCompletableFuture().join().status()).isEqualTo(200);
     assertThat(node.reads).isEmpty();
     var _ = list.handle(request());

@@ -31,6 +31,6 @@ final class ExportReaderTest {
         reader(new String(event, ISO_8859_1) + "[" + "[],".repeat(1 << 19) + "[]]\n");
 
     assertThat(reader.nextEvent().payload()).hasSize(2 << 20);
-    assertThat(reader.next()).isEqualTo(ExportReader.None.UNREADABLE);
+    assertThat(reader.next()).isEqualTo(ExportReader.NoLine.UNREADABLE);
   }
 }

@@ -62,7 +62,7 @@ final class RequestLogTest {
 
   private void deliver(RequestLog log) {
     away = null;
-    log.resume();
+    log.startSender();
     log.awaitDelivery(Wait.TIMEOUT);
   }
 

@@ -69,7 +69,7 @@ final class Workstation {
 
   ComposeFiles files(String stack, String... options) {
     return CommandLine.populateCommand(new ComposeOptions(), options)
-        .onContext(contexts::add)
+        .onDockerContext(contexts::add)
         .read(
             stack,
             () -> ComposeOptions.formatOf(deployed),

@@ -114,11 +114,11 @@ public final class SessionPeers {
       ActorRef<DispatcherMessage> dispatcher =
           system.systemActorOf(
               Orchestration.create(live, commands, ids, term), "term" + term, Props.empty());
-      gate.tell(new SessionServer.Lead(dispatcher));
+      gate.tell(new SessionServer.BecomeLeader(dispatcher));
     }
 
     void stepDown() {
-      gate.tell(new SessionServer.Follow());
+      gate.tell(new SessionServer.BecomeFollower());
     }
 
     public void where(Frame.Managers managers) {

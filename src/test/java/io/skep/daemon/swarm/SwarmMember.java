@@ -205,7 +205,7 @@ public final class SwarmMember implements AutoCloseable {
         membership()
             .context()
             .keys()
-            .vaultCipher()
+            .secretCipher()
             .decrypt(Objects.requireNonNull(cluster.caKey())));
   }
 

@@ -56,7 +56,7 @@ public final class Visitors {
 
   private Credentials signed(Identity identity, Instant from) {
     CertificateAuthority by = swarm.authority();
-    return pki.credentials(TestPki.certified(by, by.certificate(), identity, from));
+    return pki.credentials(TestPki.certified(by, by.certificatePem(), identity, from));
   }
 
   private Credentials join(String role) {

@@ -140,7 +140,8 @@ final class DeposedLeaderTest {
   void theStartOfATermIsRecordedOnce() {
     try (var own = new TestKeyspace()) {
       var terms = own.tables().terms();
-      terms.claim(terms.readCurrentTerm(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
+      terms.claim(
+          terms.readOpenTermSerial(), 1, UUID.randomUUID(), new Election("g", 1), new byte[1]);
       assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
       assertThat(terms.recordStart(1, 3, "m1", Instant.EPOCH)).isTrue();
       assertThat(terms.recordStart(1, 99, "m1", Instant.EPOCH)).isFalse();

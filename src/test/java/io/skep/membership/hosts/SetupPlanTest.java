@@ -188,7 +188,7 @@ final class SetupPlanTest {
         List.of(
             plan(List.of(host(2, "10.0.0.2")), swarm),
             plan(List.of(host(4, "10.0.0.4")), swarm, "h2"))) {
-      assertThat(plan.removals()).extracting(ListedNode::id).containsExactly("n2");
+      assertThat(plan.lostNodes()).extracting(ListedNode::id).containsExactly("n2");
       assertThat(plan.steps())
           .extracting(Step::joinMode)
           .containsExactly(JoinMode.JOINS_AS_MANAGER);

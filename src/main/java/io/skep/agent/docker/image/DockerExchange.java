@@ -68,7 +68,7 @@ public final class DockerExchange implements ImageExchange {
   }
 
   /** Drops the cached store. Must be called when the engine may have restarted. */
-  public void invalidateStore() {
+  public void forgetImageStore() {
     store = null;
   }
 

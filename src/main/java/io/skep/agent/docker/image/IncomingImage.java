@@ -118,13 +118,14 @@ final class IncomingImage {
       }
       if (other != null && shared > maxShared) {
         maxShared =
-            Math.max(maxShared, store.isContainerd() ? adoptStoredLayers(other, shared) : shared);
+            Math.max(
+                maxShared, store.isContainerd() ? useStoredDescriptors(other, shared) : shared);
       }
     }
     return maxShared;
   }
 
-  private int adoptStoredLayers(JsonNode other, int shared) {
+  private int useStoredDescriptors(JsonNode other, int shared) {
     try {
       Path blobs = ImageDirectory.blobs(store.directory().orElseThrow(IOException::new));
       List<Layer> stored = ContainerdFiles.open(blobs, other).storedLayers();

@@ -35,7 +35,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     SILENT,
     UNREADY,
     /** A service's virtual IP that has a ready task behind it. */
-    LIVE_VIP
+    READY_VIP
   }
 
   /** Which of the conntrack entries for an address to flush. */
@@ -75,7 +75,7 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
     BitSet udp = new BitSet();
     for (ServiceEndpoint service : state.services().values()) {
       if (!endpoints.readyTasks(service.id()).isEmpty()) {
-        service.virtualIps().forEach((id, vip) -> put(next, endpoints, id, vip, Status.LIVE_VIP));
+        service.virtualIps().forEach((id, vip) -> put(next, endpoints, id, vip, Status.READY_VIP));
         for (PortConfig port : service.ports()) {
           if ("udp".equalsIgnoreCase(port.protocol())) {
             udp.set((int) port.publishedPort());
@@ -135,15 +135,15 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
   Map<InetAddress, FlushScope> staleSince(ConnectionTargets before, Collection<String> networks) {
     Map<InetAddress, FlushScope> stale = new HashMap<>();
     for (String network : networks) {
-      Map<String, Status> old = before.targets.get(network);
-      Map<String, Status> now = targets.get(network);
-      if (old == null || now == null) {
+      Map<String, Status> oldTargets = before.targets.get(network);
+      Map<String, Status> newTargets = targets.get(network);
+      if (oldTargets == null || newTargets == null) {
         continue;
       }
-      old.forEach(
+      oldTargets.forEach(
           (address, oldStatus) -> {
-            Status newStatus = now.get(address);
-            if (newStatus == null && oldStatus != Status.LIVE_VIP) {
+            Status newStatus = newTargets.get(address);
+            if (newStatus == null && oldStatus != Status.READY_VIP) {
               stale.put(InetAddress.ofLiteral(address), FlushScope.ALL);
             } else if (oldStatus == Status.READY && newStatus != oldStatus) {
               FlushScope scope =
@@ -151,9 +151,9 @@ public record ConnectionTargets(Map<String, Map<String, Status>> targets, BitSet
               stale.put(InetAddress.ofLiteral(address), scope);
             }
           });
-      now.forEach(
+      newTargets.forEach(
           (address, newStatus) -> {
-            if (newStatus == Status.LIVE_VIP && old.get(address) != newStatus) {
+            if (newStatus == Status.READY_VIP && oldTargets.get(address) != newStatus) {
               stale.put(InetAddress.ofLiteral(address), FlushScope.UNTRANSLATED_UDP);
             }
           });

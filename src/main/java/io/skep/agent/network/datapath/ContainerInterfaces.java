@@ -114,18 +114,18 @@ public record ContainerInterfaces(
             .withAddress(address)
             .ifPresent(
                 device ->
-                    steps.applyRoutine(
+                    steps.applyUnlogged(
                         address, () -> configureOverlay(kernel, pid, device, address)));
       }
       Link device = meshAddress.isEmpty() ? null : devices.withAddress(meshAddress).orElse(null);
       if (device != null && !router.isEmpty()) {
-        steps.applyRoutine(meshAddress, () -> routeReplies(kernel, device, meshAddress, router));
+        steps.applyUnlogged(meshAddress, () -> routeReplies(kernel, device, meshAddress, router));
       }
       if (device != null && !meshAddress6.isEmpty()) {
-        steps.applyRoutine(meshAddress6, () -> configureIpv6(kernel, pid, device));
+        steps.applyUnlogged(meshAddress6, () -> configureIpv6(kernel, pid, device));
       }
       if (!overlayMtus.isEmpty()) {
-        steps.applyRoutine("half-closed connections", () -> HalfClosedTimeout.extendIn(pid));
+        steps.applyUnlogged("half-closed connections", () -> HalfClosedTimeout.extendIn(pid));
       }
       for (String gateway : unusableGateways) {
         kernel.remove(
@@ -150,7 +150,7 @@ public record ContainerInterfaces(
           List.of(
               "/proc/sys/net/ipv4/conf/" + device.name() + "/arp_notify",
               HostIpv6.sysctlPath(device.name(), "ndisc_notify"))) {
-        announce.applyRoutine(setting, () -> new Sysctl(setting, "1").writeIn(pid));
+        announce.applyUnlogged(setting, () -> new Sysctl(setting, "1").writeIn(pid));
       }
       kernel.change(LinkChanges.setMac(device.index(), OverlayNames.mac(address)));
     }

@@ -91,10 +91,10 @@ public record DesiredNetworks(
               gateways.networks().contains(network)));
     }
     Map<TableRef, Ruleset> tables = new LinkedHashMap<>();
-    boolean published = !RoutingMesh.publishedPorts(state).isEmpty();
+    boolean hasPublishedPorts = !RoutingMesh.publishedPorts(state).isEmpty();
     boolean meshEncrypted = Tunnel.carriesMesh(state.networks().values());
     // The mesh is needed even without published ports: its rules drop outsiders' VXLAN packets.
-    boolean mesh = published || !networks.isEmpty();
+    boolean mesh = hasPublishedPorts || !networks.isEmpty();
     if (mesh) {
       Map<String, NetworkedContainer> byTask = new HashMap<>();
       containers.forEach(each -> byTask.put(each.task().isEmpty() ? each.id() : each.task(), each));
@@ -132,7 +132,7 @@ public record DesiredNetworks(
     }
     OptionalInt tunnelMtu = // empty if this node uses no encrypted network
         state.networks().values().stream()
-            .filter(network -> network.ingress() ? published : networks.contains(network))
+            .filter(network -> network.ingress() ? hasPublishedPorts : networks.contains(network))
             .filter(OverlayNetwork::isEncrypted)
             .mapToInt(network -> sizes.underlayMtu(network) - PacketSizes.WIREGUARD_OVERHEAD)
             .max();

@@ -96,33 +96,33 @@ final class ElementChanges {
               NFTA_SET_ELEM_LIST_ELEMENTS,
               () ->
                   elements.forEach(
-                      (key, value) -> element(key, type == TYPE_NEWSETELEM ? value : "")));
+                      (key, value) -> addElement(key, type == TYPE_NEWSETELEM ? value : "")));
     }
   }
 
-  private void element(String key, String value) {
+  private void addElement(String key, String value) {
     request.nested(
         NFTA_LIST_ELEM,
         () -> {
-          request.nested(NFTA_SET_ELEM_KEY, () -> request.attribute(NFTA_DATA_VALUE, bytes(key)));
+          request.nested(NFTA_SET_ELEM_KEY, () -> request.attribute(NFTA_DATA_VALUE, encode(key)));
           if (value.startsWith("goto ")) {
             request.nested(
-                NFTA_SET_ELEM_DATA, () -> request.nested(NFTA_DATA_VERDICT, () -> verdict(value)));
+                NFTA_SET_ELEM_DATA, () -> request.nested(NFTA_DATA_VERDICT, () -> addGoto(value)));
           } else if (!value.isEmpty()) {
             request.nested(
-                NFTA_SET_ELEM_DATA, () -> request.attribute(NFTA_DATA_VALUE, bytes(value)));
+                NFTA_SET_ELEM_DATA, () -> request.attribute(NFTA_DATA_VALUE, encode(value)));
           }
         });
   }
 
-  private void verdict(String text) {
+  private void addGoto(String text) {
     request
         .attribute(NFTA_VERDICT_CODE, ByteBuffer.allocate(Integer.BYTES).putInt(NFT_GOTO).array())
         .attribute(NFTA_VERDICT_CHAIN, text.substring("goto ".length()));
   }
 
   /** Encodes an IP address, or one joined with a packet mark: {@code ADDRESS . MARK}. */
-  private static byte[] bytes(String text) {
+  private static byte[] encode(String text) {
     String[] parts = text.split(" \\. ", -1);
     byte[] address = InetAddress.ofLiteral(parts[0]).getAddress();
     return parts.length == 1

@@ -80,7 +80,7 @@ public final class GatewayReconciler {
         host.named(OverlayNames.bridgeDevice(network.vxlan()))
             .ifPresent(
                 bridge ->
-                    repairs.applyRoutine(
+                    repairs.applyUnlogged(
                         "the gateway in " + bridge.name(),
                         () ->
                             reconciler.reconcileNetwork(

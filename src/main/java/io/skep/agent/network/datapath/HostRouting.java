@@ -169,7 +169,7 @@ public final class HostRouting {
   void removeObsolete() throws InterruptedException {
     repairs.remove(kernel, DESCRIPTION, obsolete);
     legacyAddressDeletions.forEach(
-        deletion -> repairs.applyRoutine(DESCRIPTION, () -> kernel.remove(deletion)));
+        deletion -> repairs.applyUnlogged(DESCRIPTION, () -> kernel.remove(deletion)));
     if (obsolete.stream().anyMatch(HostRouting::isLegacy)) {
       var _ = Shell.run("nft delete table " + LEGACY_NFT_TABLE);
     }

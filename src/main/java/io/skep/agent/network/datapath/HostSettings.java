@@ -19,7 +19,7 @@ final class HostSettings {
   static void configureMesh(Netlink kernel, Repairs repairs, boolean ipv6) throws IOException {
     for (Sysctl each : Sysctl.MESH.stream().filter(Sysctl::differs).toList()) {
       if (each.isBridgeSysctl()) {
-        repairs.applyRoutine(each.file(), each::write);
+        repairs.applyUnlogged(each.file(), each::write);
       } else {
         repairs.repair(each.file() + " is not " + each.value(), each::write);
       }
@@ -30,7 +30,7 @@ final class HostSettings {
       if (bridge != null) {
         host.bridgePorts(bridge).forEach(port -> enableHairpin(kernel, port));
         if (ipv6) {
-          repairs.applyRoutine("IPv6 in " + name, () -> MeshIpv6.configureBridge(kernel, bridge));
+          repairs.applyUnlogged("IPv6 in " + name, () -> MeshIpv6.configureBridge(kernel, bridge));
         }
       }
     }

@@ -23,16 +23,16 @@ final class IptablesRules {
   /** Returns the commands for the routing mesh (published ports), overlays, DNS and WireGuard. */
   static List<RepairCommand> repairCommands(
       RulesSnapshot actual, DesiredNetworks desired, int vxlanPort) {
-    List<String> overlays =
+    List<String> overlayBridges =
         desired.devices().stream()
             .map(VxlanDevice::master)
             .filter(name -> !name.isEmpty())
             .toList();
     List<String> input = actual.chain(Section.FILTER, "INPUT");
     return Stream.of(
-            dockerUserCommands(false, actual.chain(Section.FILTER, "DOCKER-USER"), overlays),
+            dockerUserCommands(false, actual.chain(Section.FILTER, "DOCKER-USER"), overlayBridges),
             // FORWARD6 is the section of the snapshot that ip6tables has listed.
-            dockerUserCommands(true, actual.chain(Section.FORWARD6, "DOCKER-USER"), overlays),
+            dockerUserCommands(true, actual.chain(Section.FORWARD6, "DOCKER-USER"), overlayBridges),
             tunnelCommands(input, !desired.tunnel().equals(Tunnel.NONE), vxlanPort),
             dnsCommands(input, desired.dnsAddresses()),
             chainOrderCommands(actual.chain(Section.FILTER, "FORWARD")),

@@ -96,7 +96,7 @@ public final class KernelReconciler {
         commands.addAll(IptablesRules.repairCommands(actual, desired, vxlanPort));
       } else if (!desired.mesh() && (before == null || before.mesh())) {
         // Turns forwarding off before removing the table that restricts it.
-        repairs.applyRoutine("the host's parameters", () -> MeshIpv6.remove(kernel));
+        repairs.applyUnlogged("the host's parameters", () -> MeshIpv6.remove(kernel));
         commands.add(deleteCommand(new TableRef(0, RoutingMesh.TABLE)));
         commands.add(new RepairCommand("", IptablesRules.removalScript()));
       }

@@ -186,9 +186,14 @@ final class MeshBaseChains {
    * tunnelAddress} is the source address of encrypted networks; empty if there are none.
    */
   static String chains(
-      int vxlanPort, boolean hasPorts, boolean hostDns, String tunnelAddress, int meshMtu) {
+      int vxlanPort,
+      boolean hasPorts,
+      boolean dnsListensOnHost,
+      String tunnelAddress,
+      int meshMtu) {
     String optional =
-        (hostDns ? DROP_DNS_UNREACHABLE : "") + (tunnelAddress.isEmpty() ? "" : TUNNEL_GUARD);
+        (dnsListensOnHost ? DROP_DNS_UNREACHABLE : "")
+            + (tunnelAddress.isEmpty() ? "" : TUNNEL_GUARD);
     return (PREROUTING + (hasPorts ? WITH_PORTS : WITHOUT_PORTS) + NAT + FORWARD + optional)
         .replace("SMALL\n", meshMtu < PacketSizes.IPV6_MIN_MTU ? SMALL_MTU_CLAMP : "")
         .replace("SEGMENT", String.valueOf(meshMtu - IPV6_TCP_HEADER_BYTES))

@@ -64,7 +64,7 @@ public final class MeshDnatRules {
   void publish(PortGroup group, List<Destinations> perIpVersion, boolean masquerade) {
     String protocol = group.first().protocol();
     String name = protocol + "_" + group.first().number();
-    List<PortRun> runs = runs(group, port -> true);
+    List<PortRun> runs = portRuns(group, port -> true);
     List<String> clientRules = new ArrayList<>();
     for (Destinations destinations : perIpVersion) {
       clientRules.addAll(clientRules(group, destinations));
@@ -76,7 +76,7 @@ public final class MeshDnatRules {
     if (table.hasChain("own_" + name)) {
       dispatch("own", protocol, runs, "own_" + name);
     }
-    List<PortRun> freeRuns = runs(group, isPortFree);
+    List<PortRun> freeRuns = portRuns(group, isPortFree);
     if (!clientRules.isEmpty() && !freeRuns.isEmpty()) {
       if (group.first().overlapsHostResolver()) {
         // Port 53: leave loopback addresses to the host's resolver, except a free 127.0.0.1.
@@ -144,7 +144,7 @@ public final class MeshDnatRules {
     if (group.needsTargetMap()) {
       return " : " + protocol + " dport map @targets_" + protocol;
     }
-    return group.sameTarget() ? " : " + group.targets().getFirst() : "";
+    return group.oneTarget() ? " : " + group.targets().getFirst() : "";
   }
 
   /** Returns a DNAT statement that picks one of the addresses at random for each connection. */
@@ -165,7 +165,7 @@ public final class MeshDnatRules {
   private void dispatch(String map, String protocol, List<PortRun> runs, String chain) {
     for (PortRun run : runs) {
       if (isRange(run)) {
-        table.rule("ranges_" + map, protocol + " dport " + text(run) + " goto " + chain);
+        table.rule("ranges_" + map, protocol + " dport " + rangeText(run) + " goto " + chain);
       } else {
         for (long port = run.first(); port <= run.last(); port++) {
           table.element(map, protocol + " . " + port, "goto " + chain);
@@ -176,7 +176,7 @@ public final class MeshDnatRules {
 
   private void masquerade(String protocol, PortRun run) {
     if (isRange(run)) {
-      table.rule("masks", masquerade(protocol, text(run)));
+      table.rule("masks", masquerade(protocol, rangeText(run)));
     } else {
       for (long port = run.first(); port <= run.last(); port++) {
         table.element("masked_" + protocol, Long.toString(port));
@@ -192,12 +192,12 @@ public final class MeshDnatRules {
     return run.last() - run.first() + 1 >= MIN_RANGE_PORTS;
   }
 
-  private static String text(PortRun run) {
+  private static String rangeText(PortRun run) {
     return run.first() + "-" + run.last();
   }
 
   /** Returns the runs of consecutive ports among those that pass the filter. */
-  private static List<PortRun> runs(PortGroup group, Predicate<PublishedPort> filter) {
+  private static List<PortRun> portRuns(PortGroup group, Predicate<PublishedPort> filter) {
     List<PortRun> runs = new ArrayList<>();
     long first = -1;
     long last = -1;

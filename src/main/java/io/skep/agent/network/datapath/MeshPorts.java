@@ -40,19 +40,19 @@ record MeshPorts(
    * published on), in ascending order, and the target port of each. Either all or none of them
    * equal their target port. {@code oneTarget} is whether they all share a single target port.
    */
-  record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean sameTarget) {
+  record PortGroup(List<PublishedPort> ports, List<Long> targets, boolean oneTarget) {
     PublishedPort first() {
       return ports.getFirst();
     }
 
     /** Whether the kernel must look up each port's target in a map. */
     boolean needsTargetMap() {
-      return !sameTarget && targets.getFirst() != first().number();
+      return !oneTarget && targets.getFirst() != first().number();
     }
   }
 
   private record GroupKey(
-      String protocol, PublishScope scope, boolean sameAsTarget, boolean isDns) {}
+      String protocol, PublishScope scope, boolean equalsOwnTarget, boolean isDns) {}
 
   static MeshPorts of(NetworkState state) {
     Map<String, ServiceEndpoint> services = new HashMap<>();

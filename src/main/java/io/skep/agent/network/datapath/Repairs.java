@@ -28,7 +28,7 @@ final class Repairs {
   /** Records a difference, described for the log, and applies the change that fixes it. */
   void repair(String description, Change change) {
     recordDifference(description);
-    applyRoutine(description, change);
+    applyUnlogged(description, change);
   }
 
   void recordDifference(String description) {
@@ -36,7 +36,7 @@ final class Repairs {
   }
 
   /** Applies a routine change, which is not recorded as a difference. */
-  void applyRoutine(String description, Change change) {
+  void applyUnlogged(String description, Change change) {
     try {
       change.apply();
     } catch (IOException e) {
@@ -96,7 +96,7 @@ final class Repairs {
   }
 
   void remove(Netlink kernel, String description, List<TableEntry> obsolete) {
-    applyRoutine(
+    applyUnlogged(
         description,
         () -> {
           for (TableEntry each : obsolete) {

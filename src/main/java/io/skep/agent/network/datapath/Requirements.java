@@ -95,7 +95,7 @@ public final class Requirements {
   }
 
   /** Whether CAP_NET_ADMIN is in the bounding set of a process. */
-  public static boolean mayChangeNetwork(long pid) {
+  public static boolean hasNetAdmin(long pid) {
     return (capabilities(Long.toString(pid), "CapBnd:") >> CAP_NET_ADMIN & 1) != 0;
   }
 

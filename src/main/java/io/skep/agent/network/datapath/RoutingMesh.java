@@ -232,14 +232,14 @@ public final class RoutingMesh {
         running.computeIfAbsent(task.service(), service -> new ArrayList<>()).add(container);
       }
     }
-    List<Boolean> versions = OverlayNames.hasIpv6() ? List.of(false, true) : List.of(false);
+    List<Boolean> ipv6Flags = OverlayNames.hasIpv6() ? List.of(false, true) : List.of(false);
     ports
         .groups()
         .forEach(
             (id, groups) -> {
               List<NetworkedContainer> localTasks = running.getOrDefault(id, List.of());
               List<Destinations> to =
-                  versions.stream().map(ipv6 -> destinations(id, localTasks, ipv6)).toList();
+                  ipv6Flags.stream().map(ipv6 -> destinations(id, localTasks, ipv6)).toList();
               boolean masquerade = Objects.requireNonNull(ports.services().get(id)).masquerade();
               groups.forEach(group -> rules.publish(group, to, masquerade));
             });

@@ -65,9 +65,9 @@ final class ShortcutRules {
   private ShortcutRules() {}
 
   /** Returns chains that drop a bridge's frames to the host. Their names have its ifindex. */
-  static String guardChains(Gateways gateways, Links host) {
+  static String guardChains(Gateways gateways, Links devices) {
     return gateways.networks().stream()
-        .flatMap(network -> host.named(OverlayNames.bridgeDevice(network.vxlan())).stream())
+        .flatMap(network -> devices.named(OverlayNames.bridgeDevice(network.vxlan())).stream())
         .map(
             bridge ->
                 "chain bridge%d { type filter hook ingress device \"%s\" priority 0; policy drop; }\n"
@@ -76,15 +76,16 @@ final class ShortcutRules {
   }
 
   /** Returns all chains, given the addresses of this node's containers by network ID. */
-  static String allChains(Gateways gateways, Map<String, Set<String>> addresses, Links host) {
-    StringBuilder text = new StringBuilder(guardChains(gateways, host));
+  static String allChains(Gateways gateways, Map<String, Set<String>> addresses, Links devices) {
+    StringBuilder text = new StringBuilder(guardChains(gateways, devices));
     for (OverlayNetwork network : gateways.networks()) {
       Set<String> localAddresses = addresses.getOrDefault(network.id(), Set.of());
-      host.named(OverlayNames.bridgeDevice(network.vxlan()))
+      devices
+          .named(OverlayNames.bridgeDevice(network.vxlan()))
           .ifPresent(
               bridge ->
                   text.append(
-                      chains(network, localAddresses, host.bridgePorts(bridge))
+                      chains(network, localAddresses, devices.bridgePorts(bridge))
                           .replace("EARLY", VirtualIps.GATEWAY_NAT_PORTS)
                           .replace("VXLAN", OverlayNames.vxlanDevice(network.vxlan()))
                           .replace("GATEWAY", Gateways.mac(network))

@@ -73,7 +73,7 @@ public record TunnelKeys(String privateKey, String publicKey, String unavailable
   }
 
   private static boolean canCreateDevice(Netlink kernel) throws IOException {
-    if (TunnelReconciler.addToKernel(kernel)) {
+    if (TunnelReconciler.tryAddKernelDevice(kernel)) {
       kernel.remove(LinkChanges.delete(Links.index(kernel, Tunnel.DEVICE)));
       return true;
     }

@@ -41,7 +41,7 @@ final class TunnelReconciler {
     }
     if (actual == null) {
       repairs.recordDifference(Tunnel.DEVICE + " is missing");
-      if (!addToKernel(kernel)) {
+      if (!tryAddKernelDevice(kernel)) {
         // The fallback wireguard-go is a process, which must outlive the Skep daemon.
         var _ = Shell.run("setsid wireguard-go " + Tunnel.DEVICE + " >/dev/null 2>&1");
       }
@@ -57,7 +57,7 @@ final class TunnelReconciler {
         kernel, repairs, actual, desired.mtu(), Set.of(Address.of(desired.address())));
   }
 
-  static boolean addToKernel(Netlink kernel) {
+  static boolean tryAddKernelDevice(Netlink kernel) {
     try {
       kernel.change(LinkChanges.add(new NewLink(Tunnel.DEVICE), "wireguard"));
       return true;

@@ -26,8 +26,8 @@ final class VxlanReconciler {
   }
 
   void reconcile(List<VxlanDevice> desired, int vxlanPort) throws IOException {
-    Links host = Links.read(kernel);
-    Map<String, Link> existing = new TreeMap<>(host.byName());
+    Links hostLinks = Links.read(kernel);
+    Map<String, Link> existing = new TreeMap<>(hostLinks.byName());
     existing.values().removeIf(link -> !VxlanDevice.isOurs(link));
     Map<Integer, List<Neighbour>> entries =
         Neighbour.read(
@@ -40,7 +40,7 @@ final class VxlanReconciler {
         .forEach(link -> delete(link, "is not needed"));
     for (VxlanDevice device : desired) {
       Link actual = existing.get(device.name());
-      if (actual != null && matches(device, vxlanPort, actual, host)) {
+      if (actual != null && matches(device, vxlanPort, actual, hostLinks)) {
         repair(device, actual);
         reconcileEntries(device, actual.index(), entries.getOrDefault(actual.index(), List.of()));
       } else {
@@ -58,7 +58,7 @@ final class VxlanReconciler {
       VxlanDevice removed = before.get(i).without(desired.get(i));
       VxlanDevice added = desired.get(i).without(before.get(i));
       if (!removed.equals(added)) { // they are equal only if both have no entries
-        repairs.applyRoutine(
+        repairs.applyUnlogged(
             added.name(),
             () -> {
               int index = Links.index(kernel, added.name());
@@ -73,9 +73,9 @@ final class VxlanReconciler {
         device.name() + " " + reason, () -> kernel.remove(LinkChanges.delete(device.index())));
   }
 
-  private static boolean matches(VxlanDevice device, int vxlanPort, Link actual, Links host) {
+  private static boolean matches(VxlanDevice device, int vxlanPort, Link actual, Links hostLinks) {
     return device.vxlan(vxlanPort).equals(actual.vxlan())
-        && host.withIndex(actual.master()).map(Link::name).orElse("").equals(device.master())
+        && hostLinks.withIndex(actual.master()).map(Link::name).orElse("").equals(device.master())
         && (device.mac().isEmpty() || actual.mac().equals(device.mac()));
   }
 

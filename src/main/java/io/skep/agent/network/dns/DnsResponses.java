@@ -119,13 +119,13 @@ public final class DnsResponses {
     return answer;
   }
 
-  private static Optional<List<Record>> addresses(Record question, List<Match> found) {
-    if (found.isEmpty()) {
+  private static Optional<List<Record>> addresses(Record question, List<Match> matches) {
+    if (matches.isEmpty()) {
       return Optional.empty();
     }
     // Uses only the first network with records, as a client connects through one network.
     List<Record> records =
-        found.stream()
+        matches.stream()
             .map(each -> records(question, each))
             .filter(each -> !each.isEmpty())
             .findFirst()
@@ -134,14 +134,14 @@ public final class DnsResponses {
     return Optional.of(records);
   }
 
-  private static List<Record> records(Record question, Match found) {
+  private static List<Record> records(Record question, Match match) {
     Name name = question.getName();
     List<Record> records = new ArrayList<>();
-    for (String address : found.addresses()) {
+    for (String address : match.addresses()) {
       if (question.getType() == Type.A || question.getType() == Type.ANY) {
         records.add(new ARecord(name, DClass.IN, TTL_SECONDS, InetAddress.ofLiteral(address)));
       }
-      String ipv6 = DualStack.ipv6(found.network().pools(), address);
+      String ipv6 = DualStack.ipv6(match.network().pools(), address);
       if (question.getType() == Type.AAAA && !ipv6.isEmpty()) { // empty in IPv4-only networks
         records.add(new AAAARecord(name, DClass.IN, TTL_SECONDS, InetAddress.ofLiteral(ipv6)));
       }
@@ -152,11 +152,11 @@ public final class DnsResponses {
   private static Optional<List<Record>> reverseLookup(
       Name name, NameTable names, Collection<String> networks) {
     try {
-      Optional<String> found = names.reverseLookup(networks, ReverseMap.fromName(name));
-      if (found.isEmpty()) {
+      Optional<String> hostname = names.reverseLookup(networks, ReverseMap.fromName(name));
+      if (hostname.isEmpty()) {
         return Optional.empty();
       }
-      Name target = Name.fromString(found.get(), Name.root);
+      Name target = Name.fromString(hostname.get(), Name.root);
       return Optional.of(List.of(new PTRRecord(name, DClass.IN, TTL_SECONDS, target)));
     } catch (IOException e) {
       return Optional.empty(); // Not an address, or not a valid DNS name.

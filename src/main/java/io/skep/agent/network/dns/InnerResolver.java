@@ -29,7 +29,7 @@ import org.xbill.DNS.Rcode;
  * <p>The engine knows only the containers on its own node, and would return just those for a name
  * that a service or remote tasks share. With {@code ndots} set, it also forwards no name without a
  * dot. So the swarm's names are answered here. Other queries, except those for {@link
- * GatewayNames}, go to the engine, which resolves its local networks and forwards the rest to the
+ * GwBridgeNames}, go to the engine, which resolves its local networks and forwards the rest to the
  * node's {@link NameServer}. If the container was disconnected from the network through which the
  * engine forwards, a second port here receives those queries.
  */
@@ -55,7 +55,7 @@ final class InnerResolver implements Closeable {
   private static final int LOCAL_TIMEOUT_MILLIS = 1_000;
 
   private record DnsView(
-      NameTable names, NetworkedContainer container, GatewayNames gatewayNames) {}
+      NameTable names, NetworkedContainer container, GwBridgeNames gatewayNames) {}
 
   private final Semaphore forwardPermits;
   private final NameServerPorts ports;
@@ -70,7 +70,7 @@ final class InnerResolver implements Closeable {
   InnerResolver(
       NameTable names,
       NetworkedContainer container,
-      GatewayNames gatewayNames,
+      GwBridgeNames gatewayNames,
       Executor threads,
       Semaphore forwardPermits)
       throws IOException {
@@ -119,7 +119,7 @@ final class InnerResolver implements Closeable {
         new Message(query), query, current.container(), current.names(), overTcp);
   }
 
-  void update(NameTable names, NetworkedContainer container, GatewayNames gatewayNames) {
+  void update(NameTable names, NetworkedContainer container, GwBridgeNames gatewayNames) {
     view = new DnsView(names, container, gatewayNames);
   }
 
@@ -163,7 +163,7 @@ final class InnerResolver implements Closeable {
       Message request, byte[] query, DnsView current, boolean overTcp) {
     NetworkedContainer client = current.container();
     Optional<byte[]> local =
-        GatewayNames.resolveInLocalNetworks(
+        GwBridgeNames.resolveInLocalNetworks(
             request,
             client,
             qualified ->
@@ -215,7 +215,7 @@ final class InnerResolver implements Closeable {
    * Flushes the conntrack entries of UDP sockets that queried before the redirect existed. Proxies
    * reuse such sockets forever, and would get no answers whenever the engine hangs.
    */
-  static void redirectEarlySockets(long pid) {
+  static void flushBypassingSockets(long pid) {
     StaleConnections.flushAfter(STARTUP_PERIOD, pid, InnerResolver::goesToEngine);
   }
 

@@ -37,8 +37,8 @@ public final class InnerResolvers implements Closeable {
   public Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> hostAddresses) {
     Map<Long, List<String>> rules = new HashMap<>();
-    GatewayNames hiddenNames = GatewayNames.of(containers);
-    clients(names, containers)
+    GwBridgeNames hiddenNames = GwBridgeNames.of(containers);
+    servedContainers(names, containers)
         .forEach(
             (pid, container) -> {
               try {
@@ -70,8 +70,8 @@ public final class InnerResolvers implements Closeable {
 
   /** Replaces the resolvers' records, and closes the resolvers of containers that are gone. */
   public void update(NameTable names, List<NetworkedContainer> containers) throws IOException {
-    Map<Long, NetworkedContainer> clients = clients(names, containers);
-    GatewayNames hiddenNames = GatewayNames.of(containers);
+    Map<Long, NetworkedContainer> clients = servedContainers(names, containers);
+    GwBridgeNames hiddenNames = GwBridgeNames.of(containers);
     for (Map.Entry<Long, InnerResolver> each : byPid.entrySet()) {
       NetworkedContainer container = clients.get(each.getKey());
       if (container == null) {
@@ -81,11 +81,11 @@ public final class InnerResolvers implements Closeable {
       }
     }
     byPid.keySet().retainAll(clients.keySet());
-    newlyOpened.stream().filter(byPid::containsKey).forEach(InnerResolver::redirectEarlySockets);
+    newlyOpened.stream().filter(byPid::containsKey).forEach(InnerResolver::flushBypassingSockets);
     newlyOpened.clear();
   }
 
-  private static Map<Long, NetworkedContainer> clients(
+  private static Map<Long, NetworkedContainer> servedContainers(
       NameTable names, List<NetworkedContainer> containers) {
     Map<Long, NetworkedContainer> clients = new HashMap<>();
     containers.stream()

@@ -58,11 +58,11 @@ public final class NameServer implements Closeable {
 
   /** Listens at exactly these host addresses; throws if an address cannot be bound. */
   public void listen(Set<String> addresses) throws IOException {
-    for (var all = ports.entrySet().iterator(); all.hasNext(); ) {
-      Map.Entry<String, NameServerPorts> each = all.next();
+    for (var iterator = ports.entrySet().iterator(); iterator.hasNext(); ) {
+      Map.Entry<String, NameServerPorts> each = iterator.next();
       if (!addresses.contains(each.getKey())) {
         each.getValue().close();
-        all.remove();
+        iterator.remove();
       }
     }
     for (String address : addresses) {
@@ -83,9 +83,9 @@ public final class NameServer implements Closeable {
     }
     gatewayPid = 0;
     if (pid != 0) {
-      InetSocketAddress all = new InetSocketAddress(NameServerPorts.PORT);
+      InetSocketAddress wildcard = new InetSocketAddress(NameServerPorts.PORT);
       gatewayPorts =
-          ContainerSockets.open(pid, () -> NameServerPorts.bind(all, threads, this::answer));
+          ContainerSockets.open(pid, () -> NameServerPorts.bind(wildcard, threads, this::answer));
       gatewayPorts.serve();
       gatewayPid = pid;
     }

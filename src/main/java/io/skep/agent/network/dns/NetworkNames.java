@@ -112,10 +112,10 @@ public final class NetworkNames {
 
   /** Returns {@code NAME.NETWORK} for the container or service at an address. */
   Optional<String> reverseLookup(InetAddress address) {
-    return pairedIpv4(address).map(byAddress::get).map(name -> name + "." + network.name());
+    return toIpv4(address).map(byAddress::get).map(name -> name + "." + network.name());
   }
 
-  private Optional<String> pairedIpv4(InetAddress address) {
+  private Optional<String> toIpv4(InetAddress address) {
     if (address instanceof Inet4Address) {
       return Optional.of(address.getHostAddress());
     }

@@ -32,7 +32,7 @@ record AllowRule(
     return switch (probe.kind()) {
       case OVERLAY -> List.of(forward(OVERLAY_BRIDGES, OVERLAY_BRIDGES, State.ANY));
       case OUTBOUND, MASQUERADED ->
-          FirewallProbePlan.BRIDGES.stream()
+          FirewallProbePlan.GATEWAY_BRIDGES.stream()
               .flatMap(
                   bridge ->
                       Stream.of(
@@ -66,7 +66,8 @@ record AllowRule(
   }
 
   private static List<AllowRule> dnatRules() {
-    return Stream.concat(Stream.of(MeshAddresses.DEVICE), FirewallProbePlan.BRIDGES.stream())
+    return Stream.concat(
+            Stream.of(MeshAddresses.DEVICE), FirewallProbePlan.GATEWAY_BRIDGES.stream())
         .flatMap(
             device -> Stream.of(forward(device, "", State.DNAT), forward("", device, State.DNAT)))
         .toList();

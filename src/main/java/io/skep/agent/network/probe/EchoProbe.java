@@ -33,7 +33,7 @@ final class EchoProbe {
 
   enum EchoedPackets {
     NOTHING,
-    SMALL,
+    ONLY_SMALL,
     ALL
   }
 
@@ -103,7 +103,7 @@ final class EchoProbe {
 
   /** Sends a probe and closes the socket. The MTU sets the size of the large UDP datagram. */
   static EchoedPackets send(NetworkChannel channel, InetSocketAddress to, int mtu) {
-    EchoedPackets reached = EchoedPackets.NOTHING;
+    EchoedPackets echoed = EchoedPackets.NOTHING;
     try (channel) {
       if (channel instanceof SocketChannel stream) {
         // Closes on a timer, as a full send buffer would block the write for minutes.
@@ -111,17 +111,17 @@ final class EchoProbe {
             .execute(() -> ProbeTransfers.close(stream));
         stream.connect(to);
         exchange(stream.socket(), 1);
-        reached = EchoedPackets.SMALL;
+        echoed = EchoedPackets.ONLY_SMALL;
         exchange(stream.socket(), TRANSFER_BYTES);
       } else if (channel instanceof DatagramChannel datagrams) {
         exchange(datagrams.socket(), to, 1);
-        reached = EchoedPackets.SMALL;
+        echoed = EchoedPackets.ONLY_SMALL;
         exchange(
             datagrams.socket(), to, Math.min(mtu - IP_UDP_HEADER_BYTES, MAX_UDP_PAYLOAD_BYTES));
       }
       return EchoedPackets.ALL;
     } catch (IOException lost) {
-      return reached;
+      return echoed;
     }
   }
 

@@ -36,10 +36,10 @@ public final class FaultFinder implements AutoCloseable {
 
   private final NodeId self;
   private final LocalContainers containers;
-  private final TunnelKeys keys;
+  private final TunnelKeys tunnelKeys;
   private final RouteInspector routes = new RouteInspector();
   private volatile HostDiagnosis hostDiagnosis;
-  private volatile Supplier<NetworkState> state = () -> NetworkState.NONE;
+  private volatile Supplier<NetworkState> networkState = () -> NetworkState.NONE;
   private volatile LostPackets packetLoss = LostPackets.NONE;
 
   /** The open checks, by {@link Check#isSizeCheck}: at most one of each kind. Guarded by this. */
@@ -56,9 +56,9 @@ public final class FaultFinder implements AutoCloseable {
     }
   }
 
-  public FaultFinder(NodeId self, LocalContainers containers, TunnelKeys keys) {
+  public FaultFinder(NodeId self, LocalContainers containers, TunnelKeys tunnelKeys) {
     this.self = self;
-    this.keys = keys;
+    this.tunnelKeys = tunnelKeys;
     this.containers = containers;
     this.hostDiagnosis =
         new HostDiagnosis(self, containers, () -> "", () -> NetworkState.NONE, List::of);
@@ -71,9 +71,11 @@ public final class FaultFinder implements AutoCloseable {
    * @param heldPorts the published ports that other programs occupy, as in {@code 22/tcp}
    */
   public void setStatusSources(
-      Supplier<String> problem, Supplier<NetworkState> state, Supplier<List<String>> heldPorts) {
-    this.state = state;
-    hostDiagnosis = new HostDiagnosis(self, containers, problem, state, heldPorts);
+      Supplier<String> problem,
+      Supplier<NetworkState> networkState,
+      Supplier<List<String>> heldPorts) {
+    this.networkState = networkState;
+    hostDiagnosis = new HostDiagnosis(self, containers, problem, networkState, heldPorts);
   }
 
   /** Removes the probe rules and devices of a daemon that was killed during a check. */
@@ -119,7 +121,7 @@ public final class FaultFinder implements AutoCloseable {
     if (check.isSizeCheck()) {
       packetLoss =
           packetLoss.next(
-              check.request(), paths, state.get().networks().values(), System.nanoTime());
+              check.request(), paths, networkState.get().networks().values(), System.nanoTime());
     }
     return new AgentAnswer.PathsTried(
         paths, taskResults.stream().flatMap(result -> result.join().stream()).toList());
@@ -127,12 +129,12 @@ public final class FaultFinder implements AutoCloseable {
 
   private AgentAnswer finish(Check check) throws InterruptedException {
     Encryption encryption =
-        new Encryption(keys.unavailableReason(), check.hostProbes().heardOnWireGuard());
+        new Encryption(tunnelKeys.unavailableReason(), check.hostProbes().wireGuardSenders());
     AgentAnswer answer =
         new AgentAnswer.PathsClosed(
-            check.hostProbes().heardNodes(),
+            check.hostProbes().probeSenders(),
             encryption,
-            check.taskProbes().stoppedContainers(state.get()));
+            check.taskProbes().stoppedContainers(networkState.get()));
     close(check);
     return answer;
   }
@@ -159,7 +161,7 @@ public final class FaultFinder implements AutoCloseable {
     String local = device == null ? "" : selfPeer.address();
     PathProbes hosts = PathProbes.open(selfPeer, others, local, request);
     Check check =
-        new Check(++lastCheckNumber, request, hosts, new TaskProbes(selfPeer, state.get()));
+        new Check(++lastCheckNumber, request, hosts, new TaskProbes(selfPeer, networkState.get()));
     openChecks.put(check.isSizeCheck(), check);
     CompletableFuture.delayedExecutor(CHECK_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .execute(() -> close(check));

@@ -79,11 +79,11 @@ record Firewall(Kind kind, String tableOrProgram, String rules) {
 
   /** Whether iptables-nft-save lists this table, whose base chains all have iptables' names. */
   private static boolean isManagedByIptables(String table, Map<String, String> sections) {
-    String[] words = table.split(" ", 2);
+    String[] familyAndName = table.split(" ", 2);
     return sections
-            .getOrDefault(words[0] + "tables-nft", "")
+            .getOrDefault(familyAndName[0] + "tables-nft", "")
             .lines()
-            .anyMatch(("*" + words[1])::equals)
+            .anyMatch(("*" + familyAndName[1])::equals)
         && BASE_CHAIN
             .matcher(sections.getOrDefault(table, ""))
             .results()

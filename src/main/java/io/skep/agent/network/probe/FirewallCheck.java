@@ -48,7 +48,7 @@ final class FirewallCheck {
         }
       }
       Set<FirewallProbe> passed = host.passing(probes, PROBE_TIMEOUT);
-      List<FirewallProbe> blocked = FirewallProbePlan.blocked(probes, passed);
+      List<FirewallProbe> blocked = FirewallProbePlan.wronglyBlocked(probes, passed);
       List<String> restrictedPorts = // Published ports that are closed to some clients on purpose.
           probes.stream()
               .filter(probe -> !passed.contains(probe) && !blocked.contains(probe))
@@ -61,8 +61,7 @@ final class FirewallCheck {
       Set<FirewallProbe> fixable = new HashSet<>();
       if (!blocked.isEmpty()) {
         for (Map.Entry<Firewall, List<FirewallProbe>> each : blockedByFirewall.entrySet()) {
-          host.changeFirewalls(
-              FirewallCommands.allowCommandsForCopy(each.getKey(), each.getValue()));
+          host.changeFirewalls(FirewallCommands.plainAllowCommands(each.getKey(), each.getValue()));
         }
         fixable.addAll(host.passing(blocked, PROBE_TIMEOUT));
       }

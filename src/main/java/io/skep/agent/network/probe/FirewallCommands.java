@@ -23,7 +23,7 @@ final class FirewallCommands {
 
   List<String> suggestedCommands(Firewall firewall, Collection<FirewallProbe> probes) {
     return switch (firewall.kind()) {
-      case NFTABLES, IPTABLES -> allowCommandsForCopy(firewall, probes);
+      case NFTABLES, IPTABLES -> plainAllowCommands(firewall, probes);
       case UFW -> rules(firewall, probes).map(AllowRule::forUfw).toList();
       case FIREWALLD ->
           probes.stream().flatMap(probe -> forFirewalld(firewall, probe)).distinct().toList();
@@ -31,7 +31,7 @@ final class FirewallCommands {
   }
 
   /** Returns plain nft or iptables commands, which also work on a test copy of the firewall. */
-  static List<String> allowCommandsForCopy(Firewall firewall, Collection<FirewallProbe> probes) {
+  static List<String> plainAllowCommands(Firewall firewall, Collection<FirewallProbe> probes) {
     if (!firewall.isNftTable()) {
       return rules(firewall, probes)
           .map(

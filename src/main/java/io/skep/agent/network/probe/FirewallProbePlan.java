@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class FirewallProbePlan {
   /** The bridges that connect tasks with published ports. */
-  static final List<String> BRIDGES =
+  static final List<String> GATEWAY_BRIDGES =
       List.of(OverlayNames.GATEWAY_BRIDGE, OverlayNames.MESH_BRIDGE);
 
   private static final int MAX_PORTS = 16;
@@ -94,21 +94,22 @@ final class FirewallProbePlan {
    * is taken to be closed to the others on purpose, so their probes are no fault. If those others
    * include the internet clients, no lost mesh probe of that port is a fault.
    */
-  static List<FirewallProbe> blocked(Collection<FirewallProbe> sent, Set<FirewallProbe> passed) {
+  static List<FirewallProbe> wronglyBlocked(
+      Collection<FirewallProbe> sent, Set<FirewallProbe> passed) {
     List<FirewallProbe> lost = sent.stream().filter(each -> !passed.contains(each)).toList();
-    List<FirewallProbe> refused =
+    List<FirewallProbe> bannedClients =
         lost.stream()
             .filter(each -> each.kind() == TrafficKind.MESH_FROM_CLIENT)
             .filter(each -> passed.stream().anyMatch(other -> differOnlyInClient(each, other)))
             .toList();
-    List<FirewallProbe> restricted =
-        refused.stream().filter(each -> isInternetClient(each.from())).toList();
+    List<FirewallProbe> bannedInternet =
+        bannedClients.stream().filter(each -> isInternetClient(each.from())).toList();
     return lost.stream()
-        .filter(each -> !refused.contains(each))
+        .filter(each -> !bannedClients.contains(each))
         .filter(
             each ->
                 !each.isMeshTraffic()
-                    || restricted.stream().noneMatch(other -> haveSamePort(each, other)))
+                    || bannedInternet.stream().noneMatch(other -> haveSamePort(each, other)))
         .toList();
   }
 
@@ -168,12 +169,12 @@ final class FirewallProbePlan {
   }
 
   /** Returns another address in a gateway's subnet, whether the gateway is first or last in it. */
-  private static String nearbyAddress(String gateway, int flippedBits) {
-    return Ipv4Block.text(Ipv4Block.address(gateway).orElseThrow() ^ flippedBits);
+  private static String nearbyAddress(String gateway, int xorMask) {
+    return Ipv4Block.text(Ipv4Block.address(gateway).orElseThrow() ^ xorMask);
   }
 
   private List<Device> activeBridges() {
-    return BRIDGES.stream()
+    return GATEWAY_BRIDGES.stream()
         .flatMap(name -> host.named(name).stream())
         .filter(
             bridge -> bridge.connected() && bridge.firstAddress(false).isPresent()) // false: IPv4
@@ -255,7 +256,7 @@ final class FirewallProbePlan {
       int published = (int) port.publishedPort();
       List<Endpoint> tasks =
           activeBridges().stream()
-              .map(bridge -> task(bridge, ipv6, (int) port.targetPort()))
+              .map(bridge -> taskEndpoint(bridge, ipv6, (int) port.targetPort()))
               .toList();
       List<Endpoint> targets = new ArrayList<>(tasks);
       otherNode()
@@ -317,7 +318,7 @@ final class FirewallProbePlan {
     return ipv6 ? MeshAddresses.ipv6(node.number()) : MeshAddresses.ipv4(node.number());
   }
 
-  private static Endpoint task(Device bridge, boolean ipv6, int port) {
+  private static Endpoint taskEndpoint(Device bridge, boolean ipv6, int port) {
     String address = nearbyAddress(bridge.firstAddress(false).orElseThrow(), 3);
     String subnet6 =
         bridge.name().equals(OverlayNames.MESH_BRIDGE)

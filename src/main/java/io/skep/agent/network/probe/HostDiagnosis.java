@@ -68,11 +68,11 @@ final class HostDiagnosis {
           || !results.unchecked().isEmpty()) {
         Thread.sleep(RECHECK_DELAY);
         failure = reconcileError.get();
-        FirewallInput later = readInput(request);
-        if (!later.firewalls().equals(input.firewalls())
-            || !later.probes().equals(input.probes())) {
-          input = later;
-          results = probe(later);
+        FirewallInput reread = readInput(request);
+        if (!reread.firewalls().equals(input.firewalls())
+            || !reread.probes().equals(input.probes())) {
+          input = reread;
+          results = probe(reread);
         }
       }
       FirewallCommands commands = new FirewallCommands(input.devices());
@@ -101,17 +101,19 @@ final class HostDiagnosis {
   }
 
   private FirewallInput readInput(ReadHost request) throws IOException, InterruptedException {
-    NetworkState now = state.get();
+    NetworkState current = state.get();
     // In a swarm without networks, managers send a node no state, not even its own entry.
     Peer selfPeer =
-        now.node(self.value()).orElse(new Peer(self.value(), "", request.address(), 0, false, ""));
+        current
+            .node(self.value())
+            .orElse(new Peer(self.value(), "", request.address(), 0, false, ""));
     HostDevices devices = HostDevices.read();
     List<Firewall> firewalls = Firewall.parse(Shell.run(Firewall.DUMP_SCRIPT).text());
     return new FirewallInput(
         devices,
         firewalls,
         // The "unheard" are the other nodes whose probes have not arrived here.
-        FirewallProbePlan.of(devices, now, selfPeer, request.unheard(), firewalls));
+        FirewallProbePlan.of(devices, current, selfPeer, request.unheard(), firewalls));
   }
 
   /** Checks each device's own forwarding sysctl: {@code ip_forward} sets them only on a change. */
@@ -170,11 +172,12 @@ final class HostDiagnosis {
   }
 
   private static List<String> containerNames(
-      List<NetworkedContainer> running, OverlayNetwork network, boolean nonTasks) {
+      List<NetworkedContainer> running, OverlayNetwork network, boolean standalone) {
     return running.stream()
         .filter(
-            each -> each.addresses().containsKey(network.id()) && each.task().isEmpty() == nonTasks)
-        .map(each -> nonTasks ? each.name() : each.name().replace("." + each.task(), ""))
+            each ->
+                each.addresses().containsKey(network.id()) && each.task().isEmpty() == standalone)
+        .map(each -> standalone ? each.name() : each.name().replace("." + each.task(), ""))
         .sorted()
         .toList();
   }

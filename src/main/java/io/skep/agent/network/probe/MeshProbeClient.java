@@ -88,10 +88,10 @@ final class MeshProbeClient implements AutoCloseable {
   }
 
   /** Connects the client to this host, which has the given number in the routing mesh. */
-  void connect(int nodeNumber, List<ProbeDestination> arrivals)
+  void connect(int nodeNumber, List<ProbeDestination> destinations)
       throws IOException, InterruptedException {
     String errors =
-        Shell.run(new TableRef(0, TABLE).loadCommand(table(nodeNumber, arrivals))).errors();
+        Shell.run(new TableRef(0, TABLE).loadCommand(table(nodeNumber, destinations))).errors();
     if (!errors.isEmpty()) {
       throw new IOException(errors);
     }
@@ -122,12 +122,12 @@ final class MeshProbeClient implements AutoCloseable {
     }
   }
 
-  private static String table(int nodeNumber, List<ProbeDestination> arrivals) {
+  private static String table(int nodeNumber, List<ProbeDestination> destinations) {
     Ruleset.Builder table = new Ruleset.Builder();
     List.of("to_tasks", "to_sockets", "from_sockets").forEach(table::chain);
     String ownAddresses =
         Ipv4Block.text(NODE_ADDRESS_BASE + nodeNumber) + ", " + MeshAddresses.ipv4(nodeNumber);
-    for (ProbeDestination each : arrivals) {
+    for (ProbeDestination each : destinations) {
       Object[] values = {
         each.protocol(),
         each.address(),

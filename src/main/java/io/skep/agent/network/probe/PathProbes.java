@@ -62,7 +62,7 @@ final class PathProbes implements AutoCloseable {
   private final ProbeSockets sockets;
 
   /** The probes of the WireGuard port; null if only packet sizes are probed. */
-  private final @Nullable TunnelProbes tunnel;
+  private final @Nullable TunnelProbes wireGuard;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -78,12 +78,12 @@ final class PathProbes implements AutoCloseable {
       Collection<Peer> others,
       ProbeDevice device,
       ProbeSockets sockets,
-      @Nullable TunnelProbes tunnel) {
+      @Nullable TunnelProbes wireGuard) {
     this.self = self.number();
     this.mtu = mtu;
     this.device = device;
     this.sockets = sockets;
-    this.tunnel = tunnel;
+    this.wireGuard = wireGuard;
     others.forEach(peer -> nodeNumbers.put(peer.id(), peer.number()));
   }
 
@@ -98,15 +98,15 @@ final class PathProbes implements AutoCloseable {
         ProbeNamespace.open(() -> ProbeSockets.open(others.stream().map(Peer::number).toList()));
     ProbeDevice device = new ProbeDevice(opened.namespace(), self, others);
     boolean onlySizes = request.scope() == Scope.SIZES;
-    TunnelProbes tunnel = onlySizes ? null : new TunnelProbes(self, others, request.port());
+    TunnelProbes wireGuard = onlySizes ? null : new TunnelProbes(self, others, request.port());
     PathProbes probes =
-        new PathProbes(self, request.mtu(), others, device, opened.sockets(), tunnel);
+        new PathProbes(self, request.mtu(), others, device, opened.sockets(), wireGuard);
     try {
       // Uses the VXLAN network identifiers just above that of the routing mesh.
       long vni = MeshAddresses.VNI + (onlySizes ? 2 : 1);
       device.create(new Links.Vxlan(vni, request.port(), sourceAddress), request.mtu());
-      if (tunnel != null) {
-        tunnel.listen();
+      if (wireGuard != null) {
+        wireGuard.startCounting();
       }
     } catch (IOException | RuntimeException | InterruptedException e) {
       probes.close();
@@ -126,8 +126,8 @@ final class PathProbes implements AutoCloseable {
         futures.put(node, threads.submit(() -> probePath(nodeNumber)));
       }
     }
-    if (tunnel != null) {
-      tunnel.send(nodes);
+    if (wireGuard != null) {
+      wireGuard.send(nodes);
     }
     Map<String, AgentAnswer.Path> paths = new HashMap<>();
     for (Map.Entry<String, Future<AgentAnswer.Path>> future : futures.entrySet()) {
@@ -141,26 +141,27 @@ final class PathProbes implements AutoCloseable {
   }
 
   /** The IDs of the nodes whose probes have arrived. */
-  List<String> heardNodes() {
+  List<String> probeSenders() {
     return nodeNumbers.keySet().stream()
         .filter(id -> seenSenders.contains(nodeNumbers.get(id)))
         .toList();
   }
 
   /** The IDs of the nodes whose packets reach the WireGuard port. */
-  List<String> heardOnWireGuard() throws InterruptedException {
-    return tunnel == null ? List.of() : tunnel.senders();
+  List<String> wireGuardSenders() throws InterruptedException {
+    return wireGuard == null ? List.of() : wireGuard.senders();
   }
 
   private AgentAnswer.Path probePath(int node) throws IOException, InterruptedException {
-    if (!passes(node, 0) || (tunnel != null && !isReliable(node))) { // size 0: a fragmented probe
+    if (!passes(node, 0)
+        || (wireGuard != null && !isReliable(node))) { // size 0: a fragmented probe
       return new AgentAnswer.Path(false, 0, false);
     }
     int maxSize = findMaxSize(node);
     InetSocketAddress to = ProbeDevice.direct(node);
     boolean tcpWorks =
         maxSize == mtu
-            && (tunnel == null
+            && (wireGuard == null
                 || ProbeTransfers.succeeds(
                     Objects.requireNonNull(sockets.clients().get(node)), to));
     return new AgentAnswer.Path(true, maxSize, tcpWorks);
@@ -261,8 +262,8 @@ final class PathProbes implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("the sockets of probes did not close", e);
     } finally {
-      if (tunnel != null) {
-        tunnel.close();
+      if (wireGuard != null) {
+        wireGuard.close();
       }
       threads.shutdownNow();
     }

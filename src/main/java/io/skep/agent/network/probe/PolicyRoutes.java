@@ -34,7 +34,7 @@ record PolicyRoutes(List<String> problems, boolean certain) {
         if (probe.kind() == TrafficKind.MESH_FROM_CLIENT
             && FirewallProbePlan.isInternetClient(probe.from())
             && !probe.from().isIpv6()
-            && FirewallProbePlan.BRIDGES.contains(probe.dnatTarget().device())) {
+            && FirewallProbePlan.GATEWAY_BRIDGES.contains(probe.dnatTarget().device())) {
           problem(kernel, host, probe).ifPresent(problems::add);
         }
       }

@@ -135,11 +135,11 @@ public final class RouteInspector {
   private String listIfMapped(TableRef table, String map, String key, String listArguments)
       throws InterruptedException {
     String element = "nft get element %s %s '{ %s }'".formatted(table.table(), map, key);
-    String rules = "nft list " + listArguments.formatted(table.table());
+    String list = "nft list " + listArguments.formatted(table.table());
     Shell.Output output =
         Shell.run(
             "{ %s; } >/dev/null && %s\n"
-                .formatted(table.inNamespace(element), table.inNamespace(rules)));
+                .formatted(table.inNamespace(element), table.inNamespace(list)));
     return output.text();
   }
 

@@ -55,7 +55,7 @@ final class TaskProbes implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Closeable> sockets = new ArrayList<>();
   private final List<TaskEnd> endpoints = new ArrayList<>();
-  private final List<ProbeDestination> destinations = new ArrayList<>();
+  private final List<ProbeDestination> meshTargets = new ArrayList<>();
   private final Set<NetworkedContainer> probed = new HashSet<>();
 
   /** The container that sends the probes in each network, by network ID. */
@@ -75,7 +75,7 @@ final class TaskProbes implements AutoCloseable {
         running.stream()
             .filter(container -> isReady(container, state))
             .sorted(Comparator.comparing(NetworkedContainer::name))
-            .collect(Collectors.partitioningBy(each -> Requirements.mayChangeNetwork(each.pid())));
+            .collect(Collectors.partitioningBy(each -> Requirements.hasNetAdmin(each.pid())));
     List<NetworkedContainer> unprivileged = byNetAdmin.getOrDefault(false, List.of());
     List<NetworkedContainer> all = new ArrayList<>(unprivileged);
     all.addAll(byNetAdmin.getOrDefault(true, List.of()));
@@ -86,7 +86,7 @@ final class TaskProbes implements AutoCloseable {
         container -> listenInNetworks(container, id -> !container.equals(clients.get(id))));
     if (!RoutingMesh.publishedPorts(state).isEmpty()) {
       meshClient = new MeshProbeClient();
-      meshClient.connect(self.number(), destinations);
+      meshClient.connect(self.number(), meshTargets);
     }
     return List.copyOf(endpoints);
   }
@@ -97,7 +97,7 @@ final class TaskProbes implements AutoCloseable {
         && ProcessHandle.of(container.pid()).isPresent();
   }
 
-  private static String name(NetworkedContainer container) {
+  private static String displayName(NetworkedContainer container) {
     return container.task().isEmpty()
         ? container.name()
         : container.name().replace("." + container.task(), "");
@@ -112,7 +112,8 @@ final class TaskProbes implements AutoCloseable {
             .ifPresent(
                 port -> {
                   endpoints.add(
-                      new TaskEnd(self.id(), name(container), network, address, protocol, port));
+                      new TaskEnd(
+                          self.id(), displayName(container), network, address, protocol, port));
                   clients.putIfAbsent(network, container);
                 });
       }
@@ -134,7 +135,7 @@ final class TaskProbes implements AutoCloseable {
               .filter(each -> each.publishedPort() > 0 && each.targetPort() > 0)
               .findFirst()
               .orElse(null);
-      if (port == null || destinations.size() >= TaskEnd.MAX_PER_NODE / 2) {
+      if (port == null || meshTargets.size() >= TaskEnd.MAX_PER_NODE / 2) {
         continue;
       }
       int published = (int) port.publishedPort();
@@ -143,12 +144,12 @@ final class TaskProbes implements AutoCloseable {
               endpoint -> endpoint.port() == published && endpoint.protocol().equals(protocol))) {
         listen(container, protocol, address)
             .ifPresent(
-                socket -> {
+                echoPort -> {
                   endpoints.add(
-                      new TaskEnd(self.id(), name(container), "", "", protocol, published));
-                  destinations.add(
+                      new TaskEnd(self.id(), displayName(container), "", "", protocol, published));
+                  meshTargets.add(
                       new ProbeDestination(
-                          protocol, published, address, (int) port.targetPort(), socket));
+                          protocol, published, address, (int) port.targetPort(), echoPort));
                 });
       }
     }
@@ -176,11 +177,11 @@ final class TaskProbes implements AutoCloseable {
   List<CompletableFuture<Optional<TaskEnd.Lost>>> probe(List<TaskEnd> targets) {
     PacketSizes sizes = state.packetSizes();
     return targets.stream()
-        .map(endpoint -> CompletableFuture.supplyAsync(() -> attempt(endpoint, sizes), threads))
+        .map(endpoint -> CompletableFuture.supplyAsync(() -> probeOne(endpoint, sizes), threads))
         .toList();
   }
 
-  private Optional<TaskEnd.Lost> attempt(TaskEnd endpoint, PacketSizes sizes) {
+  private Optional<TaskEnd.Lost> probeOne(TaskEnd endpoint, PacketSizes sizes) {
     NetworkedContainer client = clients.get(endpoint.network());
     OverlayNetwork network = state.networks().get(endpoint.network());
     Peer node = state.nodes().get(endpoint.node());
@@ -191,7 +192,7 @@ final class TaskProbes implements AutoCloseable {
         && node != null
         && !Tunnel.underlayAddress(node, encrypted).isEmpty()) {
       InetSocketAddress to = MeshProbeClient.nodeAddress(node.number(), endpoint.port());
-      return attempt(
+      return probeOne(
           endpoint, "", mesh.pid(), MeshAddresses.PROBE_CLIENT, to, RoutingMesh.mtu(state));
     }
     if (client == null || network == null) {
@@ -200,10 +201,11 @@ final class TaskProbes implements AutoCloseable {
     InetSocketAddress to =
         new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port());
     String from = client.addresses().getOrDefault(endpoint.network(), "");
-    return attempt(endpoint, name(client), client.pid(), from, to, sizes.containerMtu(network));
+    return probeOne(
+        endpoint, displayName(client), client.pid(), from, to, sizes.containerMtu(network));
   }
 
-  private static Optional<TaskEnd.Lost> attempt(
+  private static Optional<TaskEnd.Lost> probeOne(
       TaskEnd endpoint, String client, long pid, String from, InetSocketAddress to, int mtu) {
     EchoProbe.EchoedPackets outcome;
     try {
@@ -217,14 +219,15 @@ final class TaskProbes implements AutoCloseable {
     }
     return outcome == EchoProbe.EchoedPackets.ALL
         ? Optional.empty()
-        : Optional.of(new TaskEnd.Lost(endpoint, client, outcome == EchoProbe.EchoedPackets.SMALL));
+        : Optional.of(
+            new TaskEnd.Lost(endpoint, client, outcome == EchoProbe.EchoedPackets.ONLY_SMALL));
   }
 
   /** Returns the names of the probed containers that have stopped since, or are stopping. */
   List<String> stoppedContainers(NetworkState current) {
     return probed.stream()
         .filter(container -> !isReady(container, current))
-        .map(TaskProbes::name)
+        .map(TaskProbes::displayName)
         .toList();
   }
 

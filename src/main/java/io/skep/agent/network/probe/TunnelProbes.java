@@ -46,7 +46,7 @@ final class TunnelProbes implements AutoCloseable {
     this.port = OverlayNames.encryptedPort(vxlanPort);
   }
 
-  void listen() throws InterruptedException {
+  void startCounting() throws InterruptedException {
     // "@th,OFFSET,BITS" reads the UDP packet: MAGIC is at bit 64, the sender's node number at 96.
     Ruleset.Builder rules = new Ruleset.Builder();
     rules.chain("senders");

@@ -43,7 +43,7 @@ public final class PeerProbes implements AutoCloseable {
     this.isDead = isDead;
   }
 
-  public void seed(DetectedFailures earlier) {
+  public void addEndedTasks(DetectedFailures earlier) {
     endedTasks.addAll(earlier.tasks());
   }
 

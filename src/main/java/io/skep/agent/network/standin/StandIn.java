@@ -50,7 +50,7 @@ public final class StandIn {
   private static @Nullable Process waitingShell;
 
   /** The name servers that keep answering in this process during a change of role. */
-  private static final Set<Closeable> LINGERING = ConcurrentHashMap.newKeySet();
+  private static final Set<Closeable> LINGERING_SERVERS = ConcurrentHashMap.newKeySet();
 
   private @Nullable NameRecords savedRecords;
   private long nextRecordsNanos;
@@ -84,9 +84,9 @@ public final class StandIn {
       StandInState.replace(
           WatchedTasks.FILE, WatchedTasks.format(vxlanPort, probeAddress, processes));
       if (!processes.isEmpty() || savedRecords != null) {
-        startWaiting();
+        startWaitingShell();
       } else {
-        stopWaiting();
+        stopWaitingShell();
       }
     } catch (IOException e) {
       LOG.warn("tasks will not be watched while the daemon is stopped: {}", e.toString());
@@ -128,13 +128,13 @@ public final class StandIn {
         long end = System.nanoTime();
         nextRecordsNanos = end + THROTTLE_FACTOR * (end - now);
       }
-      startWaiting();
+      startWaitingShell();
     } catch (IOException e) {
       LOG.warn("names will not be answered while the daemon is stopped: {}", e.toString());
     }
   }
 
-  private static synchronized void startWaiting() throws IOException {
+  private static synchronized void startWaitingShell() throws IOException {
     if (waitingShell == null || !waitingShell.isAlive()) {
       List<String> command =
           new ArrayList<>(List.of("setsid", "sh", "-c", WAIT_SCRIPT, "stand-in"));
@@ -147,7 +147,7 @@ public final class StandIn {
     }
   }
 
-  private static synchronized void stopWaiting() {
+  private static synchronized void stopWaitingShell() {
     if (waitingShell != null) {
       waitingShell.destroyForcibly();
       waitingShell = null;
@@ -173,15 +173,15 @@ public final class StandIn {
   }
 
   /** Keeps a name server running with its current records until {@link #stopAll} or exit. */
-  public static void keepServing(Closeable names) {
-    LINGERING.add(names);
+  public static void keepServing(Closeable server) {
+    LINGERING_SERVERS.add(server);
   }
 
   /** Stops all stand-ins, once this daemon serves DNS itself. Release 0.2.0 could leave several. */
   public static void stopAll() throws InterruptedException, IOException {
-    for (Closeable names : List.copyOf(LINGERING)) {
-      LINGERING.remove(names);
-      names.close();
+    for (Closeable server : List.copyOf(LINGERING_SERVERS)) {
+      LINGERING_SERVERS.remove(server);
+      server.close();
     }
     for (ProcessHandle process :
         ProcessHandle.allProcesses().filter(StandIn::isLeftover).toList()) {
@@ -213,7 +213,7 @@ public final class StandIn {
   public synchronized void deleteRecords() {
     savedRecords = null;
     if (processes.isEmpty()) {
-      stopWaiting();
+      stopWaitingShell();
     }
     try {
       Files.deleteIfExists(DNS_RECORDS_FILE);

@@ -35,26 +35,26 @@ public final class LocalContainers {
   private static final int REMOVAL_CHECK_PERIOD = 10;
 
   private final NetworkEngine engine;
-  private final RemovedContainers removed;
+  private final RemovedContainers removalDetector;
 
   // Guarded by this.
   private int pendingListings = LISTINGS_PER_EVENT;
 
   private volatile List<NetworkedContainer> containers = List.of();
-  private volatile @Nullable ContainerReporter managers;
+  private volatile @Nullable ContainerReporter managerReporter;
 
   // Used by one refresh at a time.
-  private final ChangedContainers changes = new ChangedContainers();
+  private final ChangedContainers changeDetector = new ChangedContainers();
   private Map<String, NetworkEngine.ListedContainer> listed = Map.of();
   private int refreshCount;
 
   public LocalContainers(NodeId self, NetworkEngine engine) {
     this.engine = engine;
-    this.removed = new RemovedContainers(self.value());
+    this.removalDetector = new RemovedContainers(self.value());
   }
 
   public void reportTo(ContainerReporter reporter) {
-    managers = reporter;
+    managerReporter = reporter;
   }
 
   public synchronized void invalidate() {
@@ -63,7 +63,7 @@ public final class LocalContainers {
 
   /** Whether a listing is pending, or the delayed report of a container that has yet to start. */
   public synchronized boolean hasPendingWork() {
-    return pendingListings > 0 || (!listed.isEmpty() && changes.hasDelayedReport());
+    return pendingListings > 0 || (!listed.isEmpty() && changeDetector.hasDelayedReport());
   }
 
   private synchronized boolean takePendingListing() {
@@ -114,9 +114,9 @@ public final class LocalContainers {
       if (relist) {
         containers = engine.networkedContainers();
       }
-      ContainerReporter reporter = managers;
+      ContainerReporter reporter = managerReporter;
       if (reporter != null) {
-        report(removed.expectedIn(state), relist, reporter);
+        report(removalDetector.standaloneIn(state), relist, reporter);
       }
       return Optional.empty();
     } catch (EngineException e) {
@@ -132,13 +132,13 @@ public final class LocalContainers {
     if (relist || listed.isEmpty() || ++refreshCount % REMOVAL_CHECK_PERIOD == 0) {
       listed = engine.containers();
       for (TaskEndpoint gone :
-          removed.findRemoved(standalone, listed.keySet(), System.nanoTime())) {
+          removalDetector.findRemoved(standalone, listed.keySet(), System.nanoTime())) {
         gone.addresses()
             .keySet()
             .forEach(network -> reporter.reportRemoved(gone.container(), network));
       }
     }
-    changes
+    changeDetector
         .findChanged(standalone, listed, System.nanoTime())
         .forEach(
             (expected, actual) -> {

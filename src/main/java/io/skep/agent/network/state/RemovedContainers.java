@@ -26,7 +26,7 @@ final class RemovedContainers {
   }
 
   /** Returns this node's plain containers that have an address according to the managers. */
-  List<TaskEndpoint> expectedIn(NetworkState state) {
+  List<TaskEndpoint> standaloneIn(NetworkState state) {
     return state.tasks().values().stream()
         .filter(task -> task.service().isEmpty() && task.node().equals(selfId))
         .toList();

@@ -59,7 +59,7 @@ public record ContainerSpec(
   }
 
   /** Returns a copy with the three fields in which templates are allowed replaced. */
-  public ContainerSpec withExpandedTemplates(
+  public ContainerSpec withHostnameEnvMounts(
       @Nullable String newHostname,
       @Nullable List<String> newEnv,
       @Nullable List<Mount> newMounts) {

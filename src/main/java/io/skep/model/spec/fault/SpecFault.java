@@ -18,7 +18,7 @@ public record SpecFault(boolean byManager, Code code, String message) implements
   }
 
   /** An error that the managers report without a specific code. */
-  public static SpecFault withoutCode(String message) {
+  public static SpecFault withoutGrpcCode(String message) {
     return new SpecFault(true, Code.UNKNOWN, message);
   }
 }

@@ -13,8 +13,8 @@ public final class InsertedDefaults {
   private InsertedDefaults() {}
 
   /** Returns the sent spec, with the stored value for each part that the client did not change. */
-  public static ServiceSpec remove(ServiceSpec sent, ServiceSpec stored) {
-    ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.asInDockerApi(stored));
+  public static ServiceSpec removeFrom(ServiceSpec sent, ServiceSpec stored) {
+    ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.parsableByClients(stored));
     return new ServiceSpec(
         sent.name(),
         sent.labels(),

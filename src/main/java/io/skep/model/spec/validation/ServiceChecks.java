@@ -99,7 +99,7 @@ final class ServiceChecks {
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       String message = e.getMessage();
-      return Optional.of(SpecFault.withoutCode(message == null ? "bad constraint" : message));
+      return Optional.of(SpecFault.withoutGrpcCode(message == null ? "bad constraint" : message));
     }
   }
 

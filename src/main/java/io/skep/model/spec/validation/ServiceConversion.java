@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceConversion {
   private static final String MISMATCHED = "mismatched Runtime and *Spec fields";
-  private static final Set<String> CONDITIONS = ApiString.all(RestartCondition.values());
+  private static final Set<String> RESTART_CONDITIONS = ApiString.all(RestartCondition.values());
   private static final Set<String> FAILURE_ACTIONS = ApiString.all(FailureAction.values());
   private static final Set<String> ORDERS = ApiString.all(UpdateOrder.values());
-  private static final Set<String> RESOLUTIONS = ApiString.all(ResolutionMode.values());
+  private static final Set<String> ENDPOINT_MODES = ApiString.all(ResolutionMode.values());
   private static final Set<String> MOUNT_TYPES =
       Set.of("", "bind", "volume", "tmpfs", "npipe", "cluster", "image");
   private static final Set<String> PROPAGATIONS =
@@ -159,7 +159,7 @@ final class ServiceConversion {
   private static Optional<SpecFault> checkRestartPolicy(@Nullable RestartPolicy policy) {
     String condition = policy == null ? "" : orEmpty(policy.condition());
     return SpecFaults.malformedIf(
-        isUnknown(condition, CONDITIONS),
+        isUnknown(condition, RESTART_CONDITIONS),
         "invalid RestartCondition: " + SpecFaults.quoted(condition));
   }
 
@@ -177,7 +177,7 @@ final class ServiceConversion {
   private static Optional<SpecFault> checkEndpoint(@Nullable EndpointSpec endpoint) {
     String mode = endpoint == null ? "" : orEmpty(endpoint.mode());
     return SpecFaults.malformedIf(
-        isUnknown(mode, RESOLUTIONS), "invalid resolution mode: " + SpecFaults.quoted(mode));
+        isUnknown(mode, ENDPOINT_MODES), "invalid resolution mode: " + SpecFaults.quoted(mode));
   }
 
   private static Optional<SpecFault> checkSingleMode(@Nullable ServiceMode mode) {

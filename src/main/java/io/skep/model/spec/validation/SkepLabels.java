@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class SkepLabels {
   private static final String APPROVAL = "io.skep.approval";
   private static final String MASQUERADE = "io.skep.mesh.masquerade";
-  private static final String CPU = "io.skep.autoscale.cpu";
-  private static final String MEMORY = "io.skep.autoscale.memory";
+  private static final String AUTOSCALE_CPU = "io.skep.autoscale.cpu";
+  private static final String AUTOSCALE_MEMORY = "io.skep.autoscale.memory";
 
   private static final List<String> OPTION_PREFIXES =
       List.of(Autoscaling.LABEL_PREFIX, Schedule.LABEL + ".", CanaryPolicy.LABEL + ".");
@@ -57,14 +57,14 @@ public final class SkepLabels {
               ONLY_ON_CONTAINERS.stream())
           .toList();
 
-  static final List<String> KNOWN =
+  static final List<String> KNOWN_LABELS =
       Stream.concat(
               VALID_ON_CONTAINERS.stream(),
               Stream.of(
                   APPROVAL,
                   MASQUERADE,
-                  CPU,
-                  MEMORY,
+                  AUTOSCALE_CPU,
+                  AUTOSCALE_MEMORY,
                   AnonymousVolumes.LABEL,
                   BackupLabels.BACKUP,
                   BackupLabels.RESTORE,
@@ -157,7 +157,8 @@ public final class SkepLabels {
   }
 
   private static SpecFault unknownOption(String key, String prefix) {
-    List<String> options = KNOWN.stream().filter(each -> each.startsWith(prefix)).sorted().toList();
+    List<String> options =
+        KNOWN_LABELS.stream().filter(each -> each.startsWith(prefix)).sorted().toList();
     return SpecFault.malformed(
         "label %s is unknown (expected: %s)"
             .formatted(
@@ -166,7 +167,7 @@ public final class SkepLabels {
   }
 
   private static boolean isKnown(String key) {
-    return KNOWN.contains(key) || PublishLabels.isPublishLabel(key);
+    return KNOWN_LABELS.contains(key) || PublishLabels.isPublishLabel(key);
   }
 
   private static Optional<String> unknownLabelWarning(String key) {
@@ -174,7 +175,8 @@ public final class SkepLabels {
       return Optional.empty();
     }
     Optional<String> suggestion =
-        Spelling.suggest(key, KNOWN).or(() -> Optional.of("io." + key).filter(KNOWN::contains));
+        Spelling.suggest(key, KNOWN_LABELS)
+            .or(() -> Optional.of("io." + key).filter(KNOWN_LABELS::contains));
     if (suggestion.isEmpty() && !key.toLowerCase(Locale.ROOT).startsWith("io.skep.")) {
       return Optional.empty();
     }
@@ -202,8 +204,9 @@ public final class SkepLabels {
           case APPROVAL -> value.equals("required") ? "" : "protects nothing (expected: required)";
           case StoppedLabel.LABEL -> value.equals("true") ? "" : "has no effect (expected: true)";
           case MASQUERADE -> value.matches("true|false") ? "" : "has no effect (expected: true)";
-          case CPU -> value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
-          case MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";
+          case AUTOSCALE_CPU ->
+              value.matches("0\\.\\d+") ? "is in percent of a core, not in cores" : "";
+          case AUTOSCALE_MEMORY -> value.matches("\\d{7,}") ? "is in MiB, not in bytes" : "";
           default ->
               ONLY_ON_CONTAINERS.contains(key)
                   ? "has no effect on a service (expected: on its containers, by --container-label)"

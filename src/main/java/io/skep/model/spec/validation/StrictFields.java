@@ -47,21 +47,21 @@ public final class StrictFields {
 
   private static SpecFault invalidValue(String field, @Nullable String value, String expected) {
     String text = SpecFaults.orEmpty(value);
-    String quote =
+    String excerpt =
         text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text;
     return SpecFault.malformed(
-        "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(quote), expected));
+        "invalid %s %s (expected: %s)".formatted(field, SpecFaults.quoted(excerpt), expected));
   }
 
-  public static ServiceSpec asInDockerApi(ServiceSpec stored) {
-    return stored.withContainer(StrictFields::asInDockerApi);
+  public static ServiceSpec parsableByClients(ServiceSpec stored) {
+    return stored.withContainer(StrictFields::parsableByClients);
   }
 
-  public static TaskSpec asInDockerApi(TaskSpec stored) {
-    return stored.withContainer(StrictFields::asInDockerApi);
+  public static TaskSpec parsableByClients(TaskSpec stored) {
+    return stored.withContainer(StrictFields::parsableByClients);
   }
 
-  private static ContainerSpec asInDockerApi(ContainerSpec stored) {
+  private static ContainerSpec parsableByClients(ContainerSpec stored) {
     return withSeccomp(withNameservers(stored, displayedServers(stored)), displayedSeccomp(stored));
   }
 
@@ -69,7 +69,7 @@ public final class StrictFields {
    * Restores the stored values where the client sent back the displayed ones, so that an update of
    * something else, such as the replicas, does not change these fields too.
    */
-  public static ServiceSpec restoreStoredValues(ServiceSpec sent, ServiceSpec stored) {
+  public static ServiceSpec restoreDnsAndSeccomp(ServiceSpec sent, ServiceSpec stored) {
     ContainerSpec old = container(stored);
     return sent.withContainer(
         next -> {

@@ -28,15 +28,15 @@ import java.util.stream.Stream;
  */
 record AdoptedVolumes(NodeFacts nodes, ComposeProject project, DraftFindings findings) {
   /** Whether the step makes an existing service start keeping its anonymous volumes. */
-  static boolean startsKeeping(ServiceStep step) {
+  static boolean startsKeepingVolumes(ServiceStep step) {
     return step.specs()
-        .map(spec -> AnonymousVolumes.areKept(spec.labels()))
+        .map(spec -> AnonymousVolumes.areRetained(spec.labels()))
         .toList()
         .equals(List.of(false, true));
   }
 
   ServiceStep addTo(ServiceStep step) {
-    if (startsKeeping(step)) {
+    if (startsKeepingVolumes(step)) {
       return adoptFromOwnTasks(step, requireNonNull(step.to()).spec());
     }
     if (step.action() != ServiceStep.Action.CREATE || !project.checks().replacesProject()) {

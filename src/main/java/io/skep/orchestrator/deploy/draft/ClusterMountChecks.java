@@ -108,7 +108,7 @@ record ClusterMountChecks(
             .collect(Collectors.joining(", "));
     if (reservations.isEmpty()
         || unused.isEmpty()
-        || VolumeChecks.mayLeaveData(requireNonNull(taker.to()).spec())) {
+        || VolumeChecks.mayStartWithoutData(requireNonNull(taker.to()).spec())) {
       warnings.add(
           "%s takes %s over from %s, whose tasks stop first; a slot may get the volume of another%s"
               .formatted(

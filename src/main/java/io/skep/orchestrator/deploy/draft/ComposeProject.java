@@ -61,20 +61,22 @@ record ComposeProject(
     if (step.action() == ServiceStep.Action.REMOVE) {
       return List.of();
     }
-    List<NodeContainer> own =
+    List<NodeContainer> ofService =
         containers.stream()
             .filter(
                 it ->
                     step.name().equals(ComposeService.fullName(stack(), it.container().service())))
             .toList();
     // The project may also run on hosts that the service's constraints exclude; ignore those.
-    Set<NodeId> eligible = own.isEmpty() ? Set.of() : nodes.eligible(checks.spec(step));
+    Set<NodeId> eligible = ofService.isEmpty() ? Set.of() : nodes.eligible(checks.spec(step));
     List<NodeContainer> onEligible =
-        own.stream().filter(each -> eligible.contains(each.node())).toList();
-    List<NodeContainer> selected = onEligible.isEmpty() ? own : onEligible;
-    Set<NodeId> live =
+        ofService.stream().filter(each -> eligible.contains(each.node())).toList();
+    List<NodeContainer> selected = onEligible.isEmpty() ? ofService : onEligible;
+    Set<NodeId> activeNodes =
         nodesOf(selected.stream().filter(each -> each.container().mayRun()).toList());
-    return selected.stream().filter(each -> live.isEmpty() || live.contains(each.node())).toList();
+    return selected.stream()
+        .filter(each -> activeNodes.isEmpty() || activeNodes.contains(each.node()))
+        .toList();
   }
 
   boolean isReplaced(NodeContainer container) {
@@ -132,11 +134,14 @@ record ComposeProject(
       checkTakeOver();
       return;
     }
-    List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
-    if (containers.isEmpty() && !silent.isEmpty() && checks.usesComposeFormat() && isNewStack()) {
+    List<NodeId> unresponsive = nodes.unresponsive(nodes.view().nodes().keySet());
+    if (containers.isEmpty()
+        && !unresponsive.isEmpty()
+        && checks.usesComposeFormat()
+        && isNewStack()) {
       findings.warn(
           "stack " + stack(),
-          nodes.noResponseMessage(silent)
+          nodes.noResponseMessage(unresponsive)
               + "; if Compose runs the project there, the stack lacks its data");
     }
     List<NodeContainer> running =
@@ -158,19 +163,19 @@ record ComposeProject(
     if (!nodes.view().supports(Feature.TAKE_OVERS)) {
       findings.refuse("--take-over", Feature.TAKE_OVERS.unsupportedRejection().message());
     }
-    List<NodeId> silent = nodes.unresponsive(nodes.view().nodes().keySet());
-    if (containers.isEmpty() && !silent.isEmpty()) {
+    List<NodeId> unresponsive = nodes.unresponsive(nodes.view().nodes().keySet());
+    if (containers.isEmpty() && !unresponsive.isEmpty()) {
       findings.refuseOrWarn(
           steps().stream().anyMatch(step -> step.action() == ServiceStep.Action.CREATE),
           "--take-over",
           "no node has the project, but %s; bring it back, or drain it"
-              .formatted(nodes.noResponseMessage(silent)));
+              .formatted(nodes.noResponseMessage(unresponsive)));
     } else if (containers.isEmpty()) {
       findings.note("--take-over", "no node has a container of the project");
-    } else if (!silent.isEmpty()) {
+    } else if (!unresponsive.isEmpty()) {
       findings.warn(
           "--take-over",
-          nodes.noResponseMessage(silent)
+          nodes.noResponseMessage(unresponsive)
               + ", so containers that the project has there are not stopped");
     }
     // The deploying user (the author) may lack the right to use volumes outside the stack.
@@ -251,16 +256,18 @@ record ComposeProject(
     ServiceSpec spec = checks.spec(step);
     boolean isRenamed = !onNode.container().project().equals(stack());
     for (Storage storage : Storage.addedBy(step)) {
-      boolean isEmpty =
+      boolean isMissing =
           !Objects.requireNonNull(nodes.inventories().byNode().get(onNode.node()))
               .has(storage.source());
       onNode.container().mounts().stream()
-          .filter(old -> old.target().equals(storage.target()) && isEmpty && storage.local())
+          .filter(old -> old.target().equals(storage.target()) && isMissing && storage.local())
           .filter(
               old -> Storage.of(spec).stream().noneMatch(it -> it.source().equals(old.source())))
           .filter(old -> !checks.composeVolumeName(storage.source()).contains(old.source()))
           .filter(
-              _ -> !VolumeChecks.mayLeaveData(spec) && (isRenamed || onNode.container().mayRun()))
+              _ ->
+                  !VolumeChecks.mayStartWithoutData(spec)
+                      && (isRenamed || onNode.container().mayRun()))
           .forEach(
               old ->
                   findings.refuse(

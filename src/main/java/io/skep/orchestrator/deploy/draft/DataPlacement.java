@@ -70,14 +70,14 @@ record DataPlacement(
                         .localStorage(step)
                         .filter(it -> fixed.isEmpty() || Storage.addedBy(step).contains(it)))
             .toList();
-    List<Storage> found =
+    List<Storage> existing =
         storage.stream().filter(each -> !locations().nodesWith(each).isEmpty()).toList();
     Set<NodeId> composeNodes =
         union(
             toPlace.stream()
                 .filter(step -> step.from() == null) // new services
                 .map(step -> ComposeProject.nodesOf(project.replacedBy(step))));
-    found.forEach(each -> candidates.retainAll(locations().nodesWith(each)));
+    existing.forEach(each -> candidates.retainAll(locations().nodesWith(each)));
     if (composeNodes.size() == 1 && !hasHostLabel(toPlace)) {
       candidates.retainAll(composeNodes);
     }
@@ -88,7 +88,7 @@ record DataPlacement(
       if (!hasHostLabel(toPlace) || !fixed.isEmpty()) {
         reportNoCommonNode(
             subject,
-            found,
+            existing,
             composeNodes,
             fixed.isEmpty() ? eligible : fixed,
             !fixed.isEmpty(),
@@ -102,13 +102,13 @@ record DataPlacement(
     if (hasHostLabel(toPlace)) {
       return Optional.empty();
     }
-    if (found.isEmpty() && composeNodes.isEmpty()) {
+    if (existing.isEmpty() && composeNodes.isEmpty()) {
       checkResponses(subject, storage, eligible);
       return checks.usesComposeFormat() && needsPinning(group, storage) && !isSpread(group)
           ? preferred(candidates, subject)
           : Optional.empty();
     }
-    if (composeNodes.isEmpty() && !locations().hasComposeVolume(found)) {
+    if (composeNodes.isEmpty() && !locations().hasComposeVolume(existing)) {
       // The data found may be stale, unless it is a path in the project's directory.
       checkResponses(
           subject,
@@ -116,7 +116,7 @@ record DataPlacement(
           eligible);
     }
     return chooseNodeWithData(
-        subject, group, storage, eligible, locations().preferComposeNode(found, candidates));
+        subject, group, storage, eligible, locations().preferComposeNode(existing, candidates));
   }
 
   private Optional<NodeId> chooseNodeWithData(
@@ -125,7 +125,7 @@ record DataPlacement(
       List<Storage> storage,
       Set<NodeId> eligible,
       Set<NodeId> candidates) {
-    List<Storage> found =
+    List<Storage> existing =
         storage.stream().filter(each -> !locations().nodesWith(each).isEmpty()).toList();
     boolean isEverywhere = candidates.equals(eligible);
     if (!checks.usesComposeFormat() || isSpread(group)) {
@@ -133,10 +133,10 @@ record DataPlacement(
           candidates.size() == 1 && group.stream().allMatch(this::isSingleReplica);
       if (!isEverywhere && !isUnambiguous) {
         findings.refuseOrWarn(
-            checks.usesComposeFormat() || locations().hasComposeVolume(found),
+            checks.usesComposeFormat() || locations().hasComposeVolume(existing),
             subject,
             "%s, but it may start on other nodes; %s"
-                .formatted(locations().describeLocations(found), LABEL_HINT));
+                .formatted(locations().describeLocations(existing), LABEL_HINT));
       }
       return isEverywhere || !isUnambiguous ? Optional.empty() : preferred(candidates, subject);
     }
@@ -147,7 +147,7 @@ record DataPlacement(
     }
     // A path that every node has is on a shared file system, or part of the hosts' setup.
     List<Storage> ambiguous =
-        found.stream()
+        existing.stream()
             .filter(
                 each ->
                     each.writable()
@@ -167,23 +167,23 @@ record DataPlacement(
 
   private void reportNoCommonNode(
       String subject,
-      List<Storage> found,
+      List<Storage> existing,
       Set<NodeId> composeNodes,
       Set<NodeId> allowed,
       boolean isFixed,
       List<ServiceStep> toPlace) {
     String places =
         Stream.of(
-                locations().describeLocations(found),
+                locations().describeLocations(existing),
                 composeNodes.isEmpty() ? "" : "Compose has run it on " + nodes.names(composeNodes))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(", "));
     // Only warn if the user has chosen the node, and it can create the missing storage.
-    boolean isIntended = hasHostLabel(toPlace) && found.stream().allMatch(Storage::autoCreated);
+    boolean isIntended = hasHostLabel(toPlace) && existing.stream().allMatch(Storage::autoCreated);
     findings.refuseOrWarn(
         (checks.usesComposeFormat()
                 || !composeNodes.isEmpty()
-                || locations().hasComposeVolume(found))
+                || locations().hasComposeVolume(existing))
             && !isIntended
             && Collections.disjoint(allowed, nodes.inventories().unsupported()), // too old to query
         subject,
@@ -261,7 +261,7 @@ record DataPlacement(
   private boolean needsPlacement(ServiceStep step) {
     return Storage.addedBy(step).stream().anyMatch(Storage::local)
         || (step.action() == ServiceStep.Action.CREATE
-            && (!AnonymousVolumes.adopted(checks.spec(step).labels()).isEmpty()
+            && (!AnonymousVolumes.listedInLabel(checks.spec(step).labels()).isEmpty()
                 || staysWithProject(step)));
   }
 

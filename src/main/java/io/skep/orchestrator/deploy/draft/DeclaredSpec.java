@@ -81,7 +81,7 @@ final class DeclaredSpec {
     String hosts = current.label(DataHosts.LABEL).orElse(null);
     return hosts == null
             || spec.label(DataHosts.LABEL).isPresent()
-            || VolumeChecks.mayLeaveData(spec)
+            || VolumeChecks.mayStartWithoutData(spec)
         ? spec
         : spec.withLabel(DataHosts.LABEL, hosts);
   }

@@ -27,7 +27,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
       StackSpec stack,
       Function<String, Optional<StackChanges.SharedObject>> secrets,
       Supplier<String> ids) {
-    List<StackChanges.NewVolume> missing = new ArrayList<>();
+    List<StackChanges.NewVolume> toCreate = new ArrayList<>();
     for (VolumeSpec declared : stack.volumes()) {
       VolumeSpec spec = withSecretIds(declared, secrets);
       VolumeId id = view.shared().volumes().named(spec.name()).orElse(null);
@@ -35,15 +35,15 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
       if (fault != null) {
         problems.add("volume " + spec.name() + ": " + fault.message());
       } else if ((id == null || checkExisting(spec, view.shared().volumes().get(id).orElseThrow()))
-          && checkDriver(spec)) {
-        missing.add(
+          && checkDriverExists(spec)) {
+        toCreate.add(
             new StackChanges.NewVolume(
                 new StackChanges.SharedObject(
                     EntityKind.VOLUME, id == null ? ids.get() : id.value(), spec.name()),
                 spec));
       }
     }
-    return missing;
+    return toCreate;
   }
 
   private static VolumeSpec withSecretIds(
@@ -83,7 +83,7 @@ record DeclaredVolumes(SwarmView view, List<String> warnings, List<String> probl
     return false;
   }
 
-  private boolean checkDriver(VolumeSpec spec) {
+  private boolean checkDriverExists(VolumeSpec spec) {
     List<String> known =
         view.nodes().values().stream()
             .flatMap(node -> Stream.ofNullable(node.value().description()))

@@ -42,7 +42,7 @@ public final class DeployedStacks {
     return new DeployedStack(
         services,
         all
-            .newest(
+            .newestFirst(
                 each ->
                     each.spec().stack().equals(stack)
                         && each.spec().hasFiles()
@@ -73,12 +73,12 @@ public final class DeployedStacks {
    * origin, then the oldest. The order is deterministic, so that all managers agree.
    */
   private static List<String> rankedHosts(SwarmView view, String origin) {
-    Versioned<Node> first = origin.isEmpty() ? null : view.nodes().get(new NodeId(origin));
+    Versioned<Node> originNode = origin.isEmpty() ? null : view.nodes().get(new NodeId(origin));
     return view.nodes().values().stream()
         .sorted(
             Comparator.comparing(
                     (Versioned<Node> node) -> !node.value().isReady() || !node.value().isActive())
-                .thenComparing(node -> !node.equals(first))
+                .thenComparing(node -> !node.equals(originNode))
                 .thenComparingLong(Versioned::createdIndex))
         .flatMap(node -> hostname(node.value()))
         .toList();

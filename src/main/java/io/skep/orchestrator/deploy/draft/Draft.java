@@ -101,7 +101,7 @@ public record Draft(
                       (Autoscaling.isRequested(each) ? each.withMode(null) : each).toString()));
     }
     String text = String.join("\n", lines);
-    for (SharedObject object : changes.created()) {
+    for (SharedObject object : changes.objectsToCreate()) {
       text = text.replace(object.id(), object.kindAndName());
     }
     return HexFormat.of().formatHex(Sha256.of(text), 0, FINGERPRINT_BYTES);

@@ -50,23 +50,25 @@ public final class DraftPermissions {
    * built from the draft's view of the swarm.
    */
   public static Map<Action, String> of(Draft draft, ReferenceResolver references) {
-    DraftPermissions all = new DraftPermissions(draft.view());
+    DraftPermissions permissions = new DraftPermissions(draft.view());
     StackChanges changes = draft.changes();
     // First the secrets and configs whose stored content was compared with the stack's, because the
     // other checks would reveal whether guessed content is right.
-    draft.comparedObjects().forEach(object -> all.addExisting(Verb.USE, object));
-    changes.networks().forEach(each -> all.addNetwork(Verb.CREATE, each.spec(), each.object()));
-    changes.payloads().forEach(all::addPayload);
-    changes.volumes().forEach(each -> all.addVolume(each.spec(), references));
-    changes.services().forEach(step -> all.addService(step, references));
-    changes.removals().forEach(object -> all.addExisting(Verb.DELETE, object));
+    draft.comparedObjects().forEach(object -> permissions.addExisting(Verb.USE, object));
+    changes
+        .networks()
+        .forEach(each -> permissions.addNetwork(Verb.CREATE, each.spec(), each.object()));
+    changes.payloads().forEach(permissions::addPayload);
+    changes.volumes().forEach(each -> permissions.addVolume(each.spec(), references));
+    changes.services().forEach(step -> permissions.addService(step, references));
+    changes.removals().forEach(object -> permissions.addExisting(Verb.DELETE, object));
     Stream.concat(changes.stops().stream(), changes.starts().stream())
-        .forEach(_ -> all.add(List.of(TAKE_OVER_PERMISSION), ""));
+        .forEach(_ -> permissions.add(List.of(TAKE_OVER_PERMISSION), ""));
     if (!draft.problems().isEmpty()) {
       // A refused service has no step, but the refusal may reveal the stack's current services.
-      all.add(toReadServices(draft), draft.spec().stack());
+      permissions.add(toReadServices(draft), draft.spec().stack());
     }
-    return all.needs;
+    return permissions.needs;
   }
 
   public static List<Action> toReadServices(Draft draft) {
@@ -119,7 +121,7 @@ public final class DraftPermissions {
             view.services().values().stream().map(each -> each.value().spec()),
             view.shared().volumes().all().values().stream()
                 .map(Versioned::value)
-                .filter(Volume::holdsItsName) // not yet removed
+                .filter(Volume::occupiesName) // not yet removed
                 .map(Volume::spec)),
         spec.name());
   }

@@ -36,7 +36,7 @@ public record EarlierImages(Draft draft) {
         .toList();
   }
 
-  public List<NodeId> possibleSenders() {
+  public List<NodeId> nodesToSearch() {
     return draft.view().nodes().entrySet().stream()
         .filter(node -> !node.getValue().value().isDown())
         .map(Map.Entry::getKey)
@@ -46,7 +46,7 @@ public record EarlierImages(Draft draft) {
   /** Returns a refusal for each image that no node has; none unless all nodes have responded. */
   public List<String> refusals(ImageFacts facts) {
     return imagesByService()
-        .filter(_ -> facts.imagesByNode().keySet().containsAll(possibleSenders()))
+        .filter(_ -> facts.imagesByNode().keySet().containsAll(nodesToSearch()))
         .filter(
             it ->
                 facts.imagesByNode().values().stream()

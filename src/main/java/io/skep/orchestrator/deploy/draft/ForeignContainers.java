@@ -55,7 +55,7 @@ record ForeignContainers(
       Set<NodeId> eligible = nodes.eligible(spec);
       for (Storage storage : Storage.addedBy(step)) {
         // mayLeaveData: a label lets its tasks start anywhere, regardless of their data
-        if (storage.writable() && !VolumeChecks.mayLeaveData(spec)) {
+        if (storage.writable() && !VolumeChecks.mayStartWithoutData(spec)) {
           others.stream()
               .filter(each -> eligible.contains(each.node()) || isRemote(each.node(), storage))
               .forEach(each -> checkWriter(step, storage, each));
@@ -110,7 +110,7 @@ record ForeignContainers(
   /** Reports a port in use. One held by a program is only a warning while a node has it free. */
   private void checkPort(
       ServiceStep step, PortConfig port, Set<NodeId> eligible, List<NodeContainer> others) {
-    PublishScope scope = PublishLabels.of(checks.spec(step).labels()).scope(port);
+    PublishScope addresses = PublishLabels.of(checks.spec(step).labels()).scope(port);
     Set<NodeId> needed = new TreeSet<>(nodes.inventories().byNode().keySet());
     if (PublishMode.HOST.is(port.publishMode())) { // otherwise the routing mesh binds on all nodes
       needed.retainAll(eligible);
@@ -118,7 +118,7 @@ record ForeignContainers(
     List<NodeContainer> holders =
         others.stream()
             .filter(each -> needed.contains(each.node()))
-            .filter(each -> collides(each.container().ports(), port, scope))
+            .filter(each -> collides(each.container().ports(), port, addresses))
             .toList();
     List<NodeId> listening =
         needed.stream()
@@ -127,7 +127,7 @@ record ForeignContainers(
                     collides(
                         Objects.requireNonNull(nodes.inventories().byNode().get(id)).listeners(),
                         port,
-                        scope))
+                        addresses))
             .toList();
     List<String> users =
         Stream.concat(
@@ -143,12 +143,13 @@ record ForeignContainers(
     }
   }
 
-  private static boolean collides(List<BoundPort> bound, PortConfig port, PublishScope scope) {
+  private static boolean collides(List<BoundPort> bound, PortConfig port, PublishScope addresses) {
     return bound.stream()
         .filter(each -> each.port().equals(portKey(port)))
         .anyMatch(
             each ->
-                each.address().isEmpty() || scope.contains(InetAddress.ofLiteral(each.address())));
+                each.address().isEmpty()
+                    || addresses.contains(InetAddress.ofLiteral(each.address())));
   }
 
   private String describe(NodeContainer each) {

@@ -69,7 +69,7 @@ final class ImageChoice {
                   findings.refuseOrWarn(
                       image.hasDigest()
                           && (image.wantsLatest()
-                              || (image.isRefusedToClient()
+                              || (image.isClientUnauthorized()
                                   && !image.registryAuth().isEmpty()
                                   && !image.keepsImage())),
                       image.service(),
@@ -174,9 +174,9 @@ final class ImageChoice {
               .formatted(host, name));
       return currentPin;
     }
-    List<Deployment> earlier =
-        currentPin == null || isFreshBuild ? List.of() : image.deploymentsOf(build);
-    if (currentPin != null && earlier.stream().anyMatch(each -> wasRolledBack(each, build))) {
+    List<Deployment> priorUses =
+        currentPin == null || isFreshBuild ? List.of() : image.deploymentsThatSent(build);
+    if (currentPin != null && priorUses.stream().anyMatch(each -> wasRolledBack(each, build))) {
       findings.warn(
           image.service(),
           "it keeps its image, as %s on %s was rolled back; to deploy that, build or tag it again there"
@@ -191,7 +191,7 @@ final class ImageChoice {
               .formatted(
                   name, build.image().platform().format(), String.join(" or ", neededPlatforms)));
     }
-    if (currentPin != null && !earlier.isEmpty()) {
+    if (currentPin != null && !priorUses.isEmpty()) {
       findings.warn(
           image.service(),
           "its image changes, because the name %s on %s points to a build that was rolled back or replaced. To keep the running image, first run 'docker tag %s %s' there; to release newer code, build again"
@@ -222,7 +222,7 @@ final class ImageChoice {
    */
   private boolean wasRolledBack(Deployment deployment, Build build) {
     return deployment.state() == DeploymentState.SUCCEEDED
-        && build.image().namedAtMillis() < image.replacedAt(deployment).toEpochMilli();
+        && build.image().builtOrTaggedAt() < image.replacedAt(deployment).toEpochMilli();
   }
 
   /**
@@ -235,12 +235,12 @@ final class ImageChoice {
       RegistryVerdict registry,
       String reason,
       boolean alreadyRuns) {
-    boolean isFinal = image.skipsRegistry() || registry.refuses();
-    boolean isKnown = isFinal || registry.kind() == Kind.UNREACHABLE;
+    boolean neverPulls = image.skipsRegistry() || registry.refuses();
+    boolean cannotPull = neverPulls || registry.kind() == Kind.UNREACHABLE;
     boolean isNowhere = image.builds().isOnNoNode();
     List<NodeId> lacking = image.builds().nodesWithout(image.builds().eligibleNodes());
     List<NodeId> nodesAtRisk =
-        image.tasksMustMove() && lacking.containsAll(image.builds().eligibleNodes())
+        image.excludesTaskNode() && lacking.containsAll(image.builds().eligibleNodes())
             ? lacking
             : image.isNameUnchanged() ? List.of() : image.builds().nodesWithout(image.taskNodes());
     String advice =
@@ -253,13 +253,13 @@ final class ImageChoice {
         isNowhere ? "no node has it" : "it is missing on " + image.nodes.names(lacking);
     if (serviceChanges
         && image.declared.replicas().orElse(1L) > 0
-        && ((isFinal
+        && ((neverPulls
                 && isNowhere
                 && image.tasks.stream()
                     .noneMatch(task -> image.isNameUnchanged() && task.isRunning()))
-            || (isKnown && !nodesAtRisk.isEmpty()))) {
+            || (cannotPull && !nodesAtRisk.isEmpty()))) {
       findings.refuse(image.service(), reason + ", and " + missing + advice);
-    } else if (!lacking.isEmpty() && (isKnown || image.clientVerdict().isPresent())) {
+    } else if (!lacking.isEmpty() && (cannotPull || image.clientVerdict().isPresent())) {
       findings.warn(image.service(), reason + ", and " + missing + advice);
     } else if (!alreadyRuns
         && !image.skipsRegistry()

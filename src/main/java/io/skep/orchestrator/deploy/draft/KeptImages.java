@@ -61,8 +61,8 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     }
     String imageName = ImageName.familiar(DeclaredSpec.imageInFile(declared));
     boolean isUnchanged = current != null && spec.image().equals(current.image());
-    boolean isPinned = isUnchanged && spec.image().contains("@");
-    if (!supportsPolicy && keepsImage && !isPinned && !imageName.contains("@")) {
+    boolean hasSameDigest = isUnchanged && spec.image().contains("@");
+    if (!supportsPolicy && keepsImage && !hasSameDigest && !imageName.contains("@")) {
       warning.accept(
           declared.name()
               + ": the registry's image takes the place of the node's, as the upgrade is not"
@@ -72,7 +72,7 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
     }
     // A digest already fixes the image, so do not add the label, which would replace tasks.
     if (!supportsPolicy
-        || (isPinned && policy != PullPolicy.NEVER && policyOf(current).isEmpty())) {
+        || (hasSameDigest && policy != PullPolicy.NEVER && policyOf(current).isEmpty())) {
       return withPullPolicy(spec, null);
     }
     return withPullPolicy(
@@ -101,9 +101,9 @@ public record KeptImages(boolean isCompose, boolean takesOver, boolean wantsLate
   }
 
   private static boolean hasWritableData(ServiceSpec spec) {
-    String shared =
+    String volumesFrom =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.VOLUMES_FROM, "");
-    return Stream.of(shared.split(",", -1)).anyMatch(it -> !it.matches("|.*:ro"))
+    return Stream.of(volumesFrom.split(",", -1)).anyMatch(it -> !it.matches("|.*:ro"))
         || ExclusiveResources.mounts(spec.taskTemplate())
             .filter(mount -> !mount.readOnly() && !mount.hasSocketSource())
             .filter(mount -> !"tmpfs".equals(mount.type()))

@@ -46,7 +46,7 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
     return buildsOn(
             managers()
                 .filter(node -> builderNodeId.isEmpty() || node.value().equals(builderNodeId)))
-        .max(Comparator.comparingLong(build -> build.image().namedAtMillis()))
+        .max(Comparator.comparingLong(build -> build.image().builtOrTaggedAt()))
         .or(
             () ->
                 buildsOn(eligibleNodes.stream())
@@ -137,10 +137,11 @@ record LocalBuilds(SwarmView view, ImageFacts facts, String name, Set<NodeId> el
     boolean isManagerSilent = managers().anyMatch(node -> !facts.imagesByNode().containsKey(node));
     return facts.imagesByNode().keySet().stream()
         .flatMap(node -> facts.find(node, pinned.tag()).stream())
-        .mapToLong(image -> Math.max(image.created(), isManagerSilent ? image.namedAtMillis() : 0))
+        .mapToLong(
+            image -> Math.max(image.created(), isManagerSilent ? image.builtOrTaggedAt() : 0))
         .min()
         .stream()
-        .anyMatch(pinnedAt -> build.image().namedAtMillis() < pinnedAt);
+        .anyMatch(pinnedAt -> build.image().builtOrTaggedAt() < pinnedAt);
   }
 
   /** Returns the eligible nodes' platforms if the build suits none of them; otherwise empty. */

@@ -50,7 +50,7 @@ public final class LoginCandidates {
           RollbackCredentials.isUnchanged(current, to.registryAuth(), image) ? List.of() : own);
     }
     return new Ranking(
-        RollbackCredentials.keepsCurrent(draft.view(), step.id(), to.spec())
+        RollbackCredentials.keepsRegistryAuth(draft.view(), step.id(), to.spec())
             ? current.registryAuth()
             : to.registryAuth(),
         Stream.concat(own.stream(), Stream.ofNullable(to.registryAuth())).toList());

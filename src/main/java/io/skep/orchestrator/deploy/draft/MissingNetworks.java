@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings findings) {
   /** Returns the names of the networks that the service expects to exist on its host. */
-  static Stream<String> hostNetworks(ServiceSpec spec) {
+  static Stream<String> expectedOnHost(ServiceSpec spec) {
     String value =
         ContainerOption.of(spec.taskTemplate()).getOrDefault(ContainerOption.LOCAL_NETWORKS, "");
     return ContainerOption.LOCAL_NETWORKS.isValidValue(value)
@@ -25,7 +25,7 @@ record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings finding
 
   void check() {
     for (ServiceStep step : checks.createAndUpdateSteps()) {
-      hostNetworks(checks.spec(step)).forEach(name -> check(step, name));
+      expectedOnHost(checks.spec(step)).forEach(name -> check(step, name));
     }
   }
 

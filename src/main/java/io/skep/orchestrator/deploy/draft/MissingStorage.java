@@ -23,7 +23,7 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
           checkMissingEverywhere(step, storage, eligible);
         } else if (checks.spec(step).isGlobal()
             || !storage.local()
-            || VolumeChecks.mayLeaveData(checks.spec(step))) {
+            || VolumeChecks.mayStartWithoutData(checks.spec(step))) {
           checkOnAllNodes(step, storage, eligible, nodesWith);
         }
       }
@@ -32,12 +32,12 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
 
   private void checkMissingEverywhere(ServiceStep step, Storage storage, Set<NodeId> eligible) {
     ServiceSpec spec = checks.spec(step);
-    boolean isCertain = eligible.stream().noneMatch(nodes.inventories().unsupported()::contains);
+    boolean allCanReport = eligible.stream().noneMatch(nodes.inventories().unsupported()::contains);
     if (!storage.autoCreated()) {
       List<NodeId> unresponsive = nodes.unresponsive(eligible);
       // Swarm creates a missing external volume, but fails on a missing path.
       findings.refuseOrWarn(
-          isCertain && (storage.isPath() ? !mayBeCreated(storage) : checks.usesComposeFormat()),
+          allCanReport && (storage.isPath() ? !mayBeCreated(storage) : checks.usesComposeFormat()),
           step.name(),
           missingMessage(
               storage,
@@ -47,17 +47,17 @@ record MissingStorage(NodeChecks checks, NodeFacts nodes, DraftFindings findings
                       : ", and " + nodes.noResponseMessage(unresponsive))));
     } else if (!storage.isPath()) {
       checks.composeVolumeName(storage.source()).stream()
-          .filter(_ -> !VolumeChecks.mayLeaveData(spec))
+          .filter(_ -> !VolumeChecks.mayStartWithoutData(spec))
           .forEach(other -> checkOtherProject(step, storage, other));
     } else if (storage.local()
         && checks.origin().nonEmptyBindSources().contains(storage.source())) {
       findings.refuseOrWarn(
-          isCertain && !VolumeChecks.mayLeaveData(spec),
+          allCanReport && !VolumeChecks.mayStartWithoutData(spec),
           step.name(),
           "%s is where this command runs, but on no node; copy it to a node, or send files with configs"
               .formatted(storage.source()));
     } else if (checks.isUnderProject(storage.source())
-        && isCertain
+        && allCanReport
         && nodes.inventories().nodesWith(checks.origin().directory()).isEmpty()) {
       findings.warn(
           step.name(),

@@ -63,9 +63,12 @@ public record NodeChecks(
             .map(ForeignContainers::portKey)
             .toList(),
         needsProject ? projects() : List.of(),
-        steps.stream().filter(AdoptedVolumes::startsKeeping).map(it -> it.id().value()).toList(),
+        steps.stream()
+            .filter(AdoptedVolumes::startsKeepingVolumes)
+            .map(it -> it.id().value())
+            .toList(),
         concat(
-            steps.stream().flatMap(step -> MissingNetworks.hostNetworks(spec(step))).toList(),
+            steps.stream().flatMap(step -> MissingNetworks.expectedOnHost(spec(step))).toList(),
             draft.changes().networks().stream()
                 .filter(_ -> !steps.isEmpty())
                 .flatMap(

@@ -98,7 +98,7 @@ public final class OperationDraft {
             order.orElse(StackOrder.NONE),
             id -> JobRuns.isInProgress(view, id, now, limits));
     draft.selectServices();
-    draft.selected.forEach(draft::visit);
+    draft.selected.forEach(draft::addStep);
     List<ServiceStep> services = List.copyOf(draft.steps.values());
     if (order.isEmpty() && services.stream().filter(ServiceStep::changesService).count() > 1) {
       draft.warnings.add(
@@ -125,7 +125,8 @@ public final class OperationDraft {
           selected.addAll(
               members.keySet().stream()
                   .filter(name -> !selected.contains(name))
-                  .filter(name -> service(name).isStopped() ? isNeeded(name) : restartsToo(name))
+                  .filter(
+                      name -> service(name).isStopped() ? isDependedOn(name) : restartsToo(name))
                   .toList());
     }
   }
@@ -139,7 +140,7 @@ public final class OperationDraft {
     return labelled.isEmpty() ? members.keySet() : labelled;
   }
 
-  private boolean isNeeded(String stopped) {
+  private boolean isDependedOn(String stopped) {
     return selected.stream()
         .anyMatch(name -> !order.dependenciesAmong(stopped::equals, name).isEmpty());
   }
@@ -151,7 +152,7 @@ public final class OperationDraft {
   }
 
   /** Adds the service's step, after the steps that it waits for. */
-  private void visit(String name) {
+  private void addStep(String name) {
     if (steps.containsKey(name)) {
       return;
     }
@@ -159,7 +160,7 @@ public final class OperationDraft {
         operation == Operation.STOP
             ? dependents(name)
             : order.dependenciesAmong(selected::contains, name);
-    awaited.forEach(each -> visit(each.service()));
+    awaited.forEach(each -> addStep(each.service()));
     ServiceId id = requireNonNull(members.get(name));
     steps.put(
         name,

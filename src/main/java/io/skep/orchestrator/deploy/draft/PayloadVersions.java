@@ -77,7 +77,7 @@ final class PayloadVersions {
             ? PayloadSpecs.validateSecret(payload.spec(), content.length)
             : PayloadSpecs.validateConfig(payload.spec(), content.length);
     if (fault.isEmpty() && !chosen.containsKey(new ObjectName(kind, payload.name()))) {
-      List<Version> versions = versions(kind, payload.name());
+      List<Version> versions = versionsNewestFirst(kind, payload.name());
       versions.forEach(each -> compared.add(each.object()));
       SharedObject object =
           versions.stream()
@@ -102,7 +102,7 @@ final class PayloadVersions {
         .or(() -> view.shared().named(kind, name).map(id -> new SharedObject(kind, id, name)));
   }
 
-  private List<Version> versions(EntityKind kind, String name) {
+  private List<Version> versionsNewestFirst(EntityKind kind, String name) {
     Map<?, Versioned<SealedPayload>> all =
         kind == EntityKind.SECRET ? view.shared().secrets() : view.shared().configs();
     return all.entrySet().stream()

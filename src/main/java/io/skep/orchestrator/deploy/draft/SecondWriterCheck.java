@@ -29,10 +29,10 @@ public record SecondWriterCheck(
     List<ServiceStep> steps, List<String> warnings, List<String> problems) {
   /** Checks the steps against every service for which the deployment has no step. */
   public void check(SwarmView view, String stack) {
-    Set<ServiceId> known = steps.stream().map(ServiceStep::id).collect(Collectors.toSet());
+    Set<ServiceId> deployedIds = steps.stream().map(ServiceStep::id).collect(Collectors.toSet());
     for (ServiceId id : new TreeMap<>(view.serviceNames()).values()) {
       Service other = view.service(id).orElseThrow().value();
-      if (known.contains(id)) {
+      if (deployedIds.contains(id)) {
         continue;
       }
       if (other.spec().label(StackSpec.NAMESPACE).filter(stack::equals).isPresent()) {
@@ -45,21 +45,22 @@ public record SecondWriterCheck(
 
   /** Checks against a service of this stack that is no longer in the files. */
   private void checkOrphan(Service orphan) {
-    ServiceSpec old = orphan.spec();
+    ServiceSpec otherSpec = orphan.spec();
     for (ServiceStep step : steps) {
       for (String storage :
-          sharedStorage(step, ExclusiveResources.writableStorage(old.taskTemplate()).toList())) {
+          sharedStorage(
+              step, ExclusiveResources.writableStorage(otherSpec.taskTemplate()).toList())) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
-        boolean isRenamed =
+        boolean isSecondInstance =
             step.from() == null
-                && (sameProgram(spec, old)
-                    || (localVolumes(old).contains(storage)
-                        && mountTargets(spec, storage).equals(mountTargets(old, storage))));
+                && (sameProgram(spec, otherSpec)
+                    || (localVolumes(otherSpec).contains(storage)
+                        && mountTargets(spec, storage).equals(mountTargets(otherSpec, storage))));
         report(
             step,
             storage,
             orphan,
-            isRenamed,
+            isSecondInstance,
             "if it replaces that service, remove that, as --prune does");
       }
     }
@@ -70,22 +71,29 @@ public record SecondWriterCheck(
    * reported only for a second instance of the same program.
    */
   private void checkOutsider(NodeFacts nodes, Service other) {
-    ServiceSpec old = other.spec();
+    ServiceSpec otherSpec = other.spec();
     for (ServiceStep step : steps) {
-      for (String volume : sharedStorage(step, localVolumes(old))) {
+      for (String volume : sharedStorage(step, localVolumes(otherSpec))) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
-        boolean isRenamed = sameProgram(spec, old) && isSingleReplica(spec) && isSingleReplica(old);
-        report(step, volume, other, isRenamed, "if it replaces that service, remove that first");
+        boolean isSecondInstance =
+            sameProgram(spec, otherSpec) && isSingleReplica(spec) && isSingleReplica(otherSpec);
+        report(
+            step,
+            volume,
+            other,
+            isSecondInstance,
+            "if it replaces that service, remove that first");
       }
       for (String path :
-          sharedStorage(step, ExclusiveResources.writableStorage(old.taskTemplate()).toList())) {
+          sharedStorage(
+              step, ExclusiveResources.writableStorage(otherSpec.taskTemplate()).toList())) {
         ServiceSpec spec = requireNonNull(step.to()).spec();
         if (path.startsWith("/")
             && mayHoldData(path)
-            && sameProgram(spec, old)
+            && sameProgram(spec, otherSpec)
             && isSingleReplica(spec)
-            && isSingleReplica(old)
-            && !Collections.disjoint(nodes.eligible(spec), nodes.eligible(old))) {
+            && isSingleReplica(otherSpec)
+            && !Collections.disjoint(nodes.eligible(spec), nodes.eligible(otherSpec))) {
           report(step, path, other, true, "if it replaces that service, remove that first");
         }
       }
@@ -93,14 +101,14 @@ public record SecondWriterCheck(
   }
 
   private void report(
-      ServiceStep step, String storage, Service other, boolean isRenamed, String remedy) {
+      ServiceStep step, String storage, Service other, boolean isSecondInstance, String remedy) {
     if (DataPolicy.allowsSharing(requireNonNull(step.to()).spec())) {
       return;
     }
     String message =
         "%s: it would write to %s beside %s; %s"
             .formatted(step.name(), storage, other.name(), remedy);
-    if (isRenamed) {
+    if (isSecondInstance) {
       problems.add(message + ", or else label it " + DataPolicy.SHARE_LABEL + "=true");
     } else {
       warnings.add(message);
@@ -110,7 +118,7 @@ public record SecondWriterCheck(
   private static List<String> sharedStorage(ServiceStep step, List<String> written) {
     return written.isEmpty()
         ? List.of()
-        : ExclusiveResources.acquiredStorage(step).stream().filter(written::contains).toList();
+        : ExclusiveResources.newlyWrittenStorage(step).stream().filter(written::contains).toList();
   }
 
   /** Returns the writable local volumes, except those whose name template has the service. */

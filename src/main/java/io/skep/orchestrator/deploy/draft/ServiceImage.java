@@ -258,7 +258,7 @@ final class ServiceImage {
         .map(Service::registryAuth);
   }
 
-  boolean isRefusedToClient() {
+  boolean isClientUnauthorized() {
     return clientVerdict().filter(it -> it.kind() == RegistryVerdict.Kind.UNAUTHORIZED).isPresent();
   }
 
@@ -292,13 +292,14 @@ final class ServiceImage {
           && ((current == null && policy == PullPolicy.TAKEN_OVER)
               || (build.image().pulled() && builds().differsOnSomeNode(build)));
     }
-    List<Task> last = tasks.isEmpty() ? endedTasks() : tasks;
+    List<Task> latestTasks = tasks.isEmpty() ? endedTasks() : tasks;
     boolean isRebuild = // built or tagged after a task was created
         !build.image().pulled()
-            && last.stream()
-                .anyMatch(task -> task.createdAt().toEpochMilli() < build.image().namedAtMillis());
+            && latestTasks.stream()
+                .anyMatch(
+                    task -> task.createdAt().toEpochMilli() < build.image().builtOrTaggedAt());
     boolean isHealthy =
-        !last.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !mayUseNewNodes();
+        !latestTasks.isEmpty() && tasks.stream().allMatch(Task::isRunning) && !mayUseNewNodes();
     return (allTasksRun(build) && !mayUseNewNodes())
         || (!wantsLatest()
             && !isRebuild
@@ -310,23 +311,23 @@ final class ServiceImage {
   /** Returns the last tasks if the service was stopped or has completed; otherwise none. */
   private List<Task> endedTasks() {
     boolean isStopped = current != null && current.isStopped();
-    List<Task> last =
+    List<Task> latestTasks =
         stack.view().serviceNamed(service()).stream()
             .flatMap(id -> SlotHistory.of(stack.view(), id, _ -> true).stream())
             .map(slot -> slot.current().task())
             .toList();
-    return isStopped || last.stream().allMatch(task -> task.state() == TaskState.COMPLETE)
-        ? last
+    return isStopped || latestTasks.stream().allMatch(task -> task.state() == TaskState.COMPLETE)
+        ? latestTasks
         : List.of();
   }
 
   /** Returns the recent deployments that changed the service and sent this build to nodes. */
-  List<Deployment> deploymentsOf(Build build) {
-    String sent = ImageStep.STEP_NAME_PREFIX + new PinnedImage(name, build.image().id()).tag();
+  List<Deployment> deploymentsThatSent(Build build) {
+    String sendStep = ImageStep.STEP_NAME_PREFIX + new PinnedImage(name, build.image().id()).tag();
     return stack.view().shared().deployments().all().values().stream()
         .map(Versioned::value)
         // false: a step of the rollout, not of a rollback
-        .filter(deployment -> deployment.finishedStep(sent, false).isPresent())
+        .filter(deployment -> deployment.finishedStep(sendStep, false).isPresent())
         .filter(
             deployment ->
                 deployment.changes().services().stream()
@@ -369,7 +370,7 @@ final class ServiceImage {
   }
 
   private boolean hasCurrentPin(Task task) {
-    return PinnedImage.in(task.spec()).equals(currentPin().map(Pin::image));
+    return PinnedImage.ofTask(task.spec()).equals(currentPin().map(Pin::image));
   }
 
   boolean allTasksRun(Build build) {
@@ -379,12 +380,12 @@ final class ServiceImage {
   /** Whether scaling up or new constraints may put tasks on nodes without the image. */
   private boolean mayUseNewNodes() {
     return current != null
-        && (tasksMustMove()
+        && (excludesTaskNode()
             || declared.replicas().orElse(0L) > Math.max(1, current.spec().replicas().orElse(0L)));
   }
 
   /** Whether the new constraints exclude a node on which a task runs. */
-  boolean tasksMustMove() {
+  boolean excludesTaskNode() {
     return !nodes.eligible(declared).containsAll(taskNodes());
   }
 }

@@ -64,7 +64,7 @@ record SharedNetworkChecks(
 
   /** Returns the container's networks that the service which replaces it does not join. */
   private List<String> networksLeft(ServiceStep step, FoundContainer old, List<Link> links) {
-    List<String> joined = MissingNetworks.hostNetworks(checks.spec(step)).toList();
+    List<String> joined = MissingNetworks.expectedOnHost(checks.spec(step)).toList();
     return links.stream()
         .filter(it -> it.container().equals(old.name()) && !it.network().isEmpty())
         .map(Link::network)

@@ -264,9 +264,9 @@ public final class StackDraft {
                       ? ", by its mode or by a service that awaits its completion"
                       : ""));
     }
-    ServiceSpec sent =
+    ServiceSpec completed =
         completeSpec(declaredSpec(service, id, current), current, warnings::add, problem);
-    DeclaredSpec.relativeTargets(sent)
+    DeclaredSpec.relativeTargets(completed)
         .forEach(
             target -> problem.accept("mount target: " + target + " (expected: an absolute path)"));
     if (problems.size() > problemsBefore) {
@@ -275,7 +275,7 @@ public final class StackDraft {
     Sealed auth = registryAuth(service.spec(), current);
     return context
         .validator()
-        .validate(view, sent, id, problem)
+        .validate(view, completed, id, problem)
         .map(
             spec ->
                 id == null || current == null
@@ -391,11 +391,12 @@ public final class StackDraft {
 
   /** Returns the encrypted auth. Reuses an equal stored one, as a new ciphertext would differ. */
   private @Nullable Sealed registryAuth(ServiceSpec declared, @Nullable Service current) {
-    String sent = options.registryAuth().getOrDefault(DeclaredSpec.imageInFile(declared), "");
+    String requested = options.registryAuth().getOrDefault(DeclaredSpec.imageInFile(declared), "");
     Sealed stored = current == null ? null : current.registryAuth();
-    return sent.isEmpty() || (stored != null && context.secretBox().decrypt(stored).equals(sent))
+    return requested.isEmpty()
+            || (stored != null && context.secretBox().decrypt(stored).equals(requested))
         ? stored
-        : context.secretBox().seal(sent);
+        : context.secretBox().seal(requested);
   }
 
   static Version currentVersion(SwarmView view, ServiceId id) {
@@ -452,7 +453,7 @@ public final class StackDraft {
   /** Whether this service failed the last deployment and stayed so; a retry must then watch it. */
   private boolean failedLastDeployment(ServiceId id) {
     Deployments all = view.shared().deployments();
-    return all.newest(each -> each.spec().stack().equals(stack.name())).stream()
+    return all.newestFirst(each -> each.spec().stack().equals(stack.name())).stream()
         .findFirst()
         .flatMap(all::get)
         .filter(last -> last.state() == DeploymentState.FAILED)

@@ -92,7 +92,7 @@ public record StackImages(
   public Map<String, Sealed> storedLogins() {
     Map<String, Sealed> logins = new TreeMap<>();
     images()
-        .filter(image -> !image.skipsRegistry() && image.isRefusedToClient())
+        .filter(image -> !image.skipsRegistry() && image.isClientUnauthorized())
         .forEach(
             image -> image.storedAuth().ifPresent(login -> logins.put(image.declaredName, login)));
     return logins;
@@ -117,7 +117,7 @@ public record StackImages(
     return images().flatMap(image -> image.lookup().stream()).toList();
   }
 
-  public StackOptions optionsWithPins() {
+  public StackOptions optionsWithImagePins() {
     Map<String, StackOptions.Pin> pins = new TreeMap<>();
     images()
         .forEach(
@@ -128,7 +128,7 @@ public record StackImages(
     return options.withPins(pins);
   }
 
-  /** Adds refusals and warnings to a deployment plan made with {@link #optionsWithPins}. */
+  /** Adds refusals and warnings to a deployment plan made with {@link #optionsWithImagePins}. */
   public Draft addFindings(Draft draft) {
     DraftFindings findings = new DraftFindings();
     for (ServiceImage image : images().toList()) {

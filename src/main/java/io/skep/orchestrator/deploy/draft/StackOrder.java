@@ -24,7 +24,7 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
     return view
         .shared()
         .deployments()
-        .newest(
+        .newestFirst(
             each ->
                 each.spec().stack().equals(stack)
                     && each.spec().hasFiles()

@@ -25,7 +25,7 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
       if (step.action() == ServiceStep.Action.REMOVE
           || checks.spec(step).isGlobal()
           || BackupLabels.isBackup(checks.spec(step)) // A backup job finds its data anyway.
-          || VolumeChecks.mayLeaveData(checks.spec(step))) {
+          || VolumeChecks.mayStartWithoutData(checks.spec(step))) {
         continue;
       }
       List<ServiceStep> joined = new ArrayList<>(List.of(step));
@@ -99,12 +99,12 @@ record StorageLocations(NodeChecks checks, NodeFacts nodes) {
 
   /** Narrows the candidates to the node whose volume Compose created, if there is exactly one. */
   Set<NodeId> preferComposeNode(List<Storage> found, Set<NodeId> candidates) {
-    Set<NodeId> own = new TreeSet<>(candidates);
-    own.removeIf(
+    Set<NodeId> withComposeVolume = new TreeSet<>(candidates);
+    withComposeVolume.removeIf(
         id ->
             found.stream()
                 .flatMap(it -> volume(id, it).stream())
                 .allMatch(it -> it.project().isEmpty()));
-    return own.size() == 1 ? own : candidates;
+    return withComposeVolume.size() == 1 ? withComposeVolume : candidates;
   }
 }

@@ -52,15 +52,15 @@ public final class UndoDraft {
     StackChanges reverse = Reversal.of(applied, _ -> true, null); // all applied, none failed
     // Undoing an undo repeats the original deployment, so restore its depends_on conditions, which
     // the inverse has lost.
-    Optional<StackChanges> original =
+    Optional<StackChanges> repeated =
         Optional.ofNullable(spec.undoes()).flatMap(context.history()::undoneBy);
     List<ServiceStep> services =
         reverse.services().stream()
             .map(
                 step ->
-                    original
+                    repeated
                         .flatMap(changes -> changes.service(step.name()))
-                        .map(originalStep -> step.withDependencies(originalStep.dependencies()))
+                        .map(repeatedStep -> step.withDependencies(repeatedStep.dependencies()))
                         .orElse(step))
             .map(undo::planStep)
             .toList();
@@ -85,10 +85,10 @@ public final class UndoDraft {
                 services,
                 reverse.removals().stream().filter(undo::shouldRemove).toList())
             .withContainers(reverse.stops(), reverse.starts());
-    SwarmView prepared =
+    SwarmView viewWithNetworks =
         new SimulatedCreations(changes.networks(), List.of(), List.of())
             .applyTo(view, context.meta(), undo.problems::add);
-    return new Draft(spec, changes, prepared, List.of(), undo.warnings, undo.problems);
+    return new Draft(spec, changes, viewWithNetworks, List.of(), undo.warnings, undo.problems);
   }
 
   /** Whether to remove the object. New secret and config versions stay, so a redo can use them. */
@@ -140,7 +140,7 @@ public final class UndoDraft {
 
   /** Refuses if the spec has changed since, except in the label that retains anonymous volumes. */
   private Optional<ServiceStep> planRemoval(ServiceStep step, ServiceId id, Service current) {
-    return ServiceUndo.isUntouched(
+    return ServiceUndo.hasNoUserChange(
             current.spec(),
             AnonymousVolumes.carryOverLabel(requireNonNull(step.from()).spec(), current.spec()))
         ? Optional.of(

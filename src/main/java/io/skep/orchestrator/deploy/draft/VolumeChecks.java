@@ -104,8 +104,8 @@ record VolumeChecks(
     ServiceStep.Version to = step.to();
     if (to != null
         && to.spec().label(CanaryPolicy.LABEL).isPresent()
-        && AnonymousVolumes.areKept(to.spec().labels())
-        && !mayLeaveData(to.spec())
+        && AnonymousVolumes.areRetained(to.spec().labels())
+        && !mayStartWithoutData(to.spec())
         && homes(step.name(), AnonymousVolumes.PLACEHOLDER).findAny().isPresent()) {
       problems.add(
           "%s: a canary and an old task would both write to its anonymous volumes; label it %s=discard if each task may start with empty ones"
@@ -114,7 +114,7 @@ record VolumeChecks(
   }
 
   private void checkHandover(String volume, ServiceStep giver, ServiceStep taker) {
-    if (checkFindsData(volume, giver.name(), taker)) {
+    if (checkTakerFindsData(volume, giver.name(), taker)) {
       warnings.add(
           "%s takes the volume %s over from %s, whose tasks stop first"
               .formatted(taker.name(), volume, giver.name()));
@@ -160,26 +160,26 @@ record VolumeChecks(
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue)
         .filter(
-            last ->
-                view.serviceNamed(last)
+            lastWriter ->
+                view.serviceNamed(lastWriter)
                     .flatMap(view::service)
                     .filter(
                         it ->
                             LocalVolumes.writable(DeclaredSpec.taskTemplate(it.value().spec()))
                                 .contains(volume))
                     .isEmpty())
-        .ifPresent(last -> checkFindsData(volume, last, taker));
+        .ifPresent(lastWriter -> checkTakerFindsData(volume, lastWriter, taker));
   }
 
   /**
    * Whether the taker is sure to start on a node with the data; adds a problem if not. Homes are
    * recorded by service name, so another service needs constraints to find the data.
    */
-  private boolean checkFindsData(String volume, String giver, ServiceStep taker) {
+  private boolean checkTakerFindsData(String volume, String giver, ServiceStep taker) {
     ServiceSpec spec = requireNonNull(taker.to()).spec();
     Set<NodeId> nodes = nodesWith(giver, volume);
     if (nodes.isEmpty()
-        || mayLeaveData(spec)
+        || mayStartWithoutData(spec)
         || nodes.containsAll(eligibleNodes(spec))
         || nodes.equals(nodesWith(taker.name(), volume))) {
       return true;
@@ -220,13 +220,13 @@ record VolumeChecks(
             .filter(
                 spec ->
                     LocalVolumes.writable(DeclaredSpec.taskTemplate(spec)).contains(volume)
-                        && !mayLeaveData(spec))
+                        && !mayStartWithoutData(spec))
             .toList();
     for (int i = 0; i < writers.size(); i++) {
       ServiceSpec one = writers.get(i);
       writers.stream()
           .skip(i + 1L)
-          .filter(other -> program(other).equals(program(one)))
+          .filter(other -> imageAndCommand(other).equals(imageAndCommand(one)))
           .forEach(
               other ->
                   warnings.add(
@@ -265,12 +265,12 @@ record VolumeChecks(
         : hosts.stream().flatMap(host -> nodes.named(host).stream());
   }
 
-  private static List<?> program(ServiceSpec spec) {
+  private static List<?> imageAndCommand(ServiceSpec spec) {
     ContainerSpec container = requireNonNull(DeclaredSpec.taskTemplate(spec).containerSpec());
     return Arrays.asList(container.image(), container.command(), container.args(), container.env());
   }
 
-  static boolean mayLeaveData(ServiceSpec spec) {
+  static boolean mayStartWithoutData(ServiceSpec spec) {
     return DataPolicy.of(spec) instanceof DataPolicy.MoveFreely;
   }
 

@@ -104,7 +104,7 @@ final class FirewallRulesTest {
 
   private static List<FirewallProbe> blockedIfOnly(Predicate<FirewallProbe> passes) {
     List<FirewallProbe> mesh = of(TrafficKind.MESH_FROM_CLIENT, TrafficKind.MESH_FROM_NODE);
-    return FirewallProbePlan.blocked(
+    return FirewallProbePlan.wronglyBlocked(
         mesh, mesh.stream().filter(passes).collect(Collectors.toSet()));
   }
 

@@ -72,7 +72,7 @@ final class SkepLabelsTest {
                 .matcher(Files.readString(Path.of("docs/reference/labels.md")))
                 .results()
                 .map(row -> row.group(1)))
-        .containsExactlyInAnyOrderElementsOf(SkepLabels.KNOWN);
+        .containsExactlyInAnyOrderElementsOf(SkepLabels.KNOWN_LABELS);
   }
 
   private static List<String> warnings(String spec) throws IOException {

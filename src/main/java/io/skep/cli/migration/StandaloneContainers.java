@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Swarm, but must be reconnected to the swarm's networks after their host leaves. {@code api} is
  * the Docker Engine's, or Skep's to connect containers to Skep's networks.
  */
-record PlainContainers(ApiClient api) {
+record StandaloneContainers(ApiClient api) {
   static final String TASK_ID_LABEL = "com.docker.swarm.task.id";
   private static final String NETWORKS_POINTER = "/NetworkSettings/Networks";
 
@@ -71,7 +71,7 @@ record PlainContainers(ApiClient api) {
                   return EngineSocketMounts.mountsEngineSocket(
                       labels, container.path("Mounts").findValuesAsText("Source"));
                 })
-            .map(PlainContainers::name)
+            .map(StandaloneContainers::name)
             .sorted()
             .collect(Collectors.joining(", "));
     return names.isEmpty()
@@ -159,7 +159,7 @@ record PlainContainers(ApiClient api) {
   }
 
   /** Starts containers that failed for lack of their network after a reboot; returns errors. */
-  List<String> startFailed(List<Attachment> attachments) {
+  List<String> restartFailed(List<Attachment> attachments) {
     List<String> failures = new ArrayList<>();
     for (String id : attachments.stream().map(Attachment::container).distinct().toList()) {
       try {

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Makes {@code docker inspect} and {@code docker ps} work for a client with limited rights. */
-record OwnObjects(SwarmView view, Rights rights) {
+record ReadableObjects(SwarmView view, Rights rights) {
   private static final Set<String> INSPECT_PATHS =
       Set.of(
           "containers",
@@ -47,7 +47,7 @@ record OwnObjects(SwarmView view, Rights rights) {
    * client may read. {@code docker inspect} tries one kind after another, and continues only on
    * 404.
    */
-  void skipWrongKind(IncomingRequest request) {
+  void notFoundIfOtherKind(IncomingRequest request) {
     List<String> path = request.target().segments();
     boolean inspects =
         request.head().method().equals("GET")

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class PolicyRequestsTest {
-  private final PolicyRequests requests = new PolicyRequests();
+final class PolicyPollScheduleTest {
+  private final PolicyPollSchedule requests = new PolicyPollSchedule();
 
   private long dueIn(int rounds) {
     return IntStream.range(0, rounds).filter(round -> requests.tickAndCheckDue()).count();

@@ -3,12 +3,12 @@ package io.skep.cli.migration;
 import static io.skep.testbed.LocalDaemon.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.cli.migration.PlainContainers.Attachment;
+import io.skep.cli.migration.StandaloneContainers.Attachment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class PlainContainersTest {
+final class StandaloneContainersTest {
   @ParameterizedTest
   @CsvSource({"running, b37d, true", "running, '', false", "paused, '', false", "exited, '', true"})
   void aFailedConnectionDoesNotCount(String status, String endpoint, boolean isConnected) {
@@ -16,8 +16,8 @@ final class PlainContainersTest {
         "{'State':{'Status':'%s'},'NetworkSettings':{'Networks':{'back':{'EndpointID':'%s'}}}}"
             .formatted(status, endpoint);
     var container = json(text.replace('\'', '"'));
-    assertThat(PlainContainers.isConnected(container, "back")).isEqualTo(isConnected);
-    assertThat(PlainContainers.isConnected(container, "other")).isFalse();
+    assertThat(StandaloneContainers.isConnected(container, "back")).isEqualTo(isConnected);
+    assertThat(StandaloneContainers.isConnected(container, "other")).isFalse();
   }
 
   @Test

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when a node polls its certificate policy. While a manager announces the policy's
  * fingerprint, the node polls after each change and rarely otherwise. Not thread-safe.
  */
-final class PolicyRequests {
+final class PolicyPollSchedule {
   /** The node polls anyway after this many ticks, because the last response may have been stale. */
   private static final int MAX_SKIPPED_TICKS = 60;
 

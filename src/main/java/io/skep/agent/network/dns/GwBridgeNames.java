@@ -23,13 +23,13 @@ import org.xbill.DNS.Type;
  *
  * @param names in lower case, including the reverse-lookup names of the addresses
  */
-record GatewayNames(Set<String> names) {
+record GwBridgeNames(Set<String> names) {
   /** The engine's DNS resolver, queried from inside a container. */
   interface Resolver {
     byte[] query(byte[] query) throws IOException;
   }
 
-  static GatewayNames of(List<NetworkedContainer> containers) {
+  static GwBridgeNames of(List<NetworkedContainer> containers) {
     Set<String> names = new HashSet<>();
     for (NetworkedContainer container : containers) {
       container.gatewayNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
@@ -39,7 +39,7 @@ record GatewayNames(Set<String> names) {
         names.add(ReverseMap.fromAddress(InetAddress.ofLiteral(address)).toString(true));
       }
     }
-    return new GatewayNames(names);
+    return new GwBridgeNames(names);
   }
 
   /** Whether a container's query must not be forwarded to the engine unchanged. */
