@@ -3,7 +3,7 @@ package io.skep.daemon;
 import io.skep.command.admission.StorageFormatRules;
 import io.skep.daemon.settings.Settings;
 import io.skep.daemon.swarm.SwarmHost;
-import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.model.Feature;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.skep.api.proxy.EngineProxy;
 import io.skep.audit.replay.ReplayCheck;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;
-import io.skep.diagnosis.health.DiskForecast;
+import io.skep.diagnosis.conditions.DiskForecast;
 import io.skep.model.spec.node.Reachability;
 import io.skep.raft.Managers;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.skep.api.health;
 
 import io.skep.audit.replay.ReplayCheck;
-import io.skep.diagnosis.health.DiskForecast;
+import io.skep.diagnosis.conditions.DiskForecast;
 import io.skep.raft.Managers;
 import io.skep.state.SwarmView;
 import java.time.Duration;

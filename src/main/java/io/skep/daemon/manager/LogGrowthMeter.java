@@ -3,7 +3,7 @@ package io.skep.daemon.manager;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;
 import io.skep.daemon.peers.NodeContext;
-import io.skep.diagnosis.health.DiskForecast;
+import io.skep.diagnosis.conditions.DiskForecast;
 import io.skep.journal.EventUnreadableException;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;

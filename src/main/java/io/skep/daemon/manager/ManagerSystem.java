@@ -4,7 +4,7 @@ import io.skep.api.control.LocalManager;
 import io.skep.api.forwarding.LeaderRoute;
 import io.skep.api.gate.LocalNodeStatus;
 import io.skep.command.Commands;
-import io.skep.diagnosis.health.Elections;
+import io.skep.diagnosis.conditions.Elections;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.SwarmJournal;

@@ -1,7 +1,7 @@
 package io.skep.daemon.manager;
 
 import io.skep.audit.history.HistoryReader;
-import io.skep.diagnosis.health.Elections;
+import io.skep.diagnosis.conditions.Elections;
 import io.skep.journal.EventListener;
 import io.skep.journal.EventLog;
 import io.skep.journal.JournalUnavailableException;

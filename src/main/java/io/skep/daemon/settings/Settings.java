@@ -12,7 +12,7 @@ import io.skep.api.http.ListenAddress;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.tracing.Tracing;
 import io.skep.audit.trail.AuditTrailConfig;
-import io.skep.diagnosis.health.BackupWatch;
+import io.skep.diagnosis.conditions.BackupWatch;
 import io.skep.external.registry.RegistryLoginSettings;
 import io.skep.journal.cassandra.CassandraConfig;
 import io.skep.journal.raft.RaftJournalConfig;

@@ -4,7 +4,7 @@ import io.skep.agent.host.ApiSockets;
 import io.skep.agent.image.NodeImages;
 import io.skep.api.http.ForwardedApi;
 import io.skep.daemon.settings.DaemonOptions;
-import io.skep.diagnosis.health.BackupWatch;
+import io.skep.diagnosis.conditions.BackupWatch;
 import io.skep.external.registry.NodeLogins;
 import io.skep.leader.Duties;
 import io.skep.model.spec.node.NodeRole;

@@ -2,7 +2,7 @@ package io.skep.daemon.swarm;
 
 import io.skep.agent.host.HostCheck;
 import io.skep.agent.usage.HostMeter;
-import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.model.spec.node.NodeCondition;
 import io.skep.protocol.AgentAnswer;
 import java.nio.file.Path;

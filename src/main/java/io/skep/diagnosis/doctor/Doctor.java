@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
+import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.diagnosis.health.ComponentHealth;
-import io.skep.diagnosis.health.ExaminedNode;
 import io.skep.leader.DutyStatus;
 import io.skep.model.SnapEngine;
 import java.io.IOException;

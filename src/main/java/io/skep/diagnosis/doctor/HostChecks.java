@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
 import io.skep.agent.network.datapath.Requirements;
-import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.node.ManagerHints;
 import java.io.IOException;
 import java.net.InetSocketAddress;

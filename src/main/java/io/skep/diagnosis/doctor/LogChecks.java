@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
 import io.skep.audit.stats.LogGrowth;
-import io.skep.diagnosis.health.DiskForecast;
+import io.skep.diagnosis.conditions.DiskForecast;
 import io.skep.model.display.Sizes;
 import java.time.Duration;
 import java.util.Locale;

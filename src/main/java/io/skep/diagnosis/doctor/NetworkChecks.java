@@ -1,6 +1,6 @@
 package io.skep.diagnosis.doctor;
 
-import io.skep.diagnosis.health.ExaminedNode;
+import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.diagnosis.network.HostFindings;
 import io.skep.diagnosis.network.NetworkFault;
 import io.skep.diagnosis.network.NetworkReport;

@@ -1,6 +1,9 @@
 package io.skep.diagnosis.health;
 
 import io.skep.audit.history.DisplayNames;
+import io.skep.diagnosis.conditions.ExaminedManager;
+import io.skep.diagnosis.conditions.ExaminedNode;
+import io.skep.diagnosis.conditions.HostConditions;
 import io.skep.entity.node.Node;
 import io.skep.leader.DutyStatus;
 import io.skep.leader.WrongClocks;

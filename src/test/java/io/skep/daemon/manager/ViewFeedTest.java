@@ -3,7 +3,7 @@ package io.skep.daemon.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.skep.diagnosis.health.Elections;
+import io.skep.diagnosis.conditions.Elections;
 import io.skep.entity.task.TaskEvent;
 import io.skep.journal.JournalUnavailableException;
 import io.skep.journal.StoredEvent;

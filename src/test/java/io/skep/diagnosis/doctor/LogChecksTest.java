@@ -9,7 +9,7 @@ import io.skep.audit.proof.Hash;
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;
 import io.skep.bench.CrashLoops;
-import io.skep.diagnosis.health.DiskForecast;
+import io.skep.diagnosis.conditions.DiskForecast;
 import io.skep.journal.raft.LongLog;
 import io.skep.journal.raft.RaftJournal;
 import java.io.IOException;

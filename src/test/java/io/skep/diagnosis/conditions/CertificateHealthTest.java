@@ -1,8 +1,8 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.skep.diagnosis.health.CertificateHealth.Renewal;
+import io.skep.diagnosis.conditions.CertificateHealth.Renewal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

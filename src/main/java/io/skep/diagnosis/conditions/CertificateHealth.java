@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import io.skep.ca.Credentials;
 import io.skep.ca.Pem;

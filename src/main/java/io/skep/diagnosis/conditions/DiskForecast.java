@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import io.skep.audit.retention.RetentionSettings;
 import io.skep.audit.stats.LogGrowth;

@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import io.skep.journal.JournalUnavailableException;
 import io.skep.leader.WrongClocks;

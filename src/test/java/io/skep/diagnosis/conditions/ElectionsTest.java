@@ -1,7 +1,8 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.diagnosis.health.ManagerProblems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.LongStream;

@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import com.typesafe.config.Config;
 import io.skep.external.files.AtomicFile;

@@ -1,4 +1,4 @@
-package io.skep.diagnosis.health;
+package io.skep.diagnosis.conditions;
 
 import java.time.Duration;
 import java.time.Instant;
