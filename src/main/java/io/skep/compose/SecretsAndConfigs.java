@@ -101,7 +101,7 @@ final class SecretsAndConfigs {
                   target.startsWith("/") ? target : directory + target,
                   true));
           Stream.of("uid", "gid", "mode")
-              .forEach(key -> item.get(key).ignoreHarmless("a mounted file keeps its own"));
+              .forEach(key -> item.get(key).ignoreHarmless("a mounted file keeps owner and mode"));
         }
       }
     }
@@ -113,7 +113,7 @@ final class SecretsAndConfigs {
     declared.get("file").text();
     declared.get("environment").text();
     byte[] content = declared.get("content").text().getBytes(UTF_8);
-    String expected = "at least one byte; a request has it in base64 in its field " + section;
+    String expected = "at least one byte; an API request sends it as base64 in " + section;
     try {
       if (sentBase64.isTextual()) {
         content = Base64.getDecoder().decode(sentBase64.asText().replaceAll("[\r\n]", ""));

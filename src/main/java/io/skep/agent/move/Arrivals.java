@@ -60,7 +60,7 @@ final class Arrivals {
     for (String name : pass.volumes()) {
       host.findMovable(name); // throws if the volume cannot be replaced
       if (state.complete() && Files.notExists(staging.copyDirectory(name))) {
-        throw new StepRefusedException("the copies are getting their names already");
+        throw new StepRefusedException("the copies are already being adopted as volumes");
       }
     }
     if (pass.version() > state.version()) {
@@ -217,7 +217,7 @@ final class Arrivals {
       String name = each.getKey();
       if (each.getValue().move().equals(order.move())) {
         if (each.getValue().version() > order.version()) {
-          throw new StepRefusedException("a later event has given the copies their names");
+          throw new StepRefusedException("a later event has adopted the copies");
         }
         host.requireNotInUse(List.of(name), _ -> true);
         host.moveToBackup(name, "abandoned", order.move())

@@ -296,7 +296,7 @@ final class RemoteDispatcher extends AbstractBehavior<DispatcherMessage> {
 
   private Behavior<DispatcherMessage> send(Frame frame) {
     resetHeartbeatTimer();
-    return out.send(frame) ? this : end("takes no more");
+    return out.send(frame) ? this : end("the connection is closed or congested");
   }
 
   private Behavior<DispatcherMessage> onTick(Tick tick) {

@@ -88,7 +88,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 : "never",
             schedule.path("cron").asText(),
             schedule.path("timezone").asText(),
-            schedule.path("overdue").asBoolean() ? "; it waits for the present run" : "");
+            schedule.path("overdue").asBoolean() ? "; it waits for the current run" : "");
   }
 
   private static void printNodes(PrintWriter out, JsonNode response) {

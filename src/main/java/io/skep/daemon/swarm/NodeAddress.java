@@ -53,7 +53,7 @@ final class NodeAddress implements AutoCloseable {
   }
 
   private AddressExchange exchange() {
-    return Objects.requireNonNull(exchange, "begin was not called");
+    return Objects.requireNonNull(exchange, "start was not called");
   }
 
   /** Starts to watch; {@code restart} gets the state to restart with, repeatedly until closed. */

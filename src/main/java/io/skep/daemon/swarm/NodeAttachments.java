@@ -177,7 +177,7 @@ final class NodeAttachments implements ContainerAttachments, ContainerNetworks.C
   private static void logFailure(String container, CompletionStage<?> report) {
     report.exceptionally(
         failure -> {
-          LOG.debug("the managers lack news of container {}", container, failure);
+          LOG.debug("cannot report container {} to the managers", container, failure);
           return null;
         });
   }

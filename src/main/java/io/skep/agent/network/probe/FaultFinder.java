@@ -86,7 +86,7 @@ public final class FaultFinder implements AutoCloseable {
         TunnelProbes.removeTable();
       }
     } catch (IOException e) {
-      LoggerFactory.getLogger(FaultFinder.class).debug("the last check's probes stay", e);
+      LoggerFactory.getLogger(FaultFinder.class).debug("cannot remove old probes", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
