@@ -1,6 +1,5 @@
 package io.skep.model;
 
-import io.skep.model.Rejection.Code;
 
 /**
  * The features that need a storage format (the version of the data that nodes store and exchange)
@@ -143,10 +142,5 @@ public enum Feature {
             .formatted(title, Release.oldestWithFormat(format - 1).version()));
   }
 
-  private record UpgradeUnfinished(String message) implements Rejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-  }
+  private record UpgradeUnfinished(String message) implements Rejection {}
 }

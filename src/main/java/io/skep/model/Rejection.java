@@ -3,7 +3,9 @@ package io.skep.model;
 /** A reason for refusing a command. Each entity's package defines its own rejections. */
 public interface Rejection {
   /** Returns the kind of refusal, which the API maps to an HTTP status. */
-  Code code();
+  default Code code() {
+    return Code.FAILED_PRECONDITION;
+  }
 
   /** Returns Swarm's message if there is one; otherwise the wrong and the expected value. */
   String message();

@@ -40,10 +40,5 @@ public final class DataRules {
     return Optional.empty();
   }
 
-  private record Outdated(String message) implements Rejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-  }
+  private record Outdated(String message) implements Rejection {}
 }

@@ -23,11 +23,6 @@ public sealed interface DeploymentRejection extends Rejection {
   /** It is too late to cancel. */
   record AlreadyEnded(String id, DeploymentState outcome) implements DeploymentRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "deployment %s: %s (expected: one that is under way)".formatted(id, outcome.apiName());
     }

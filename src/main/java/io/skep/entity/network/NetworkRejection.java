@@ -19,11 +19,6 @@ public sealed interface NetworkRejection extends Rejection {
 
   record InUse(String id, String service) implements NetworkRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "network " + id + " is in use by service " + service;
     }
@@ -32,11 +27,6 @@ public sealed interface NetworkRejection extends Rejection {
   /** A task is still attached to the network, although its service no longer refers to it. */
   record InUseByTask(String id, String task) implements NetworkRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "network " + id + " is in use by task " + task;
     }
@@ -44,11 +34,6 @@ public sealed interface NetworkRejection extends Rejection {
 
   /** A container that belongs to no task is connected to the network. */
   record InUseByContainer(String id, String container) implements NetworkRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "network " + id + " is in use by container " + container;
@@ -82,11 +67,6 @@ public sealed interface NetworkRejection extends Rejection {
 
   /** Services publish ports in the routing mesh. */
   record IngressInUse(String service) implements NetworkRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "ingress network cannot be removed because service " + service + " depends on it";

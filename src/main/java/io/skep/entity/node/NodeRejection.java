@@ -7,11 +7,6 @@ public sealed interface NodeRejection extends Rejection {
 
   record LastManager() implements NodeRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "attempting to demote the last manager of the swarm";
     }
@@ -19,22 +14,12 @@ public sealed interface NodeRejection extends Rejection {
 
   record QuorumLoss() implements NodeRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "can't remove member from the raft: this would result in a loss of quorum";
     }
   }
 
   record IsManager(String id) implements NodeRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "node "
@@ -47,11 +32,6 @@ public sealed interface NodeRejection extends Rejection {
   /** The node was demoted, but the managers have not removed it from the Raft group yet. */
   record StillRaftMember(String id) implements NodeRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "node "
           + id
@@ -61,11 +41,6 @@ public sealed interface NodeRejection extends Rejection {
   }
 
   record NotDown(String id) implements NodeRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "node " + id + " is not down and can't be removed";

@@ -57,11 +57,6 @@ public sealed interface ServiceRejection extends Rejection {
 
   record AlreadyAtRevision(String id, long revision) implements ServiceRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "service " + id + " is at revision " + revision + " already";
     }
@@ -70,22 +65,12 @@ public sealed interface ServiceRejection extends Rejection {
   /** The service has no canaries (trial tasks of an update) that could be promoted now. */
   record NotPromotable(String name, String why) implements ServiceRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "service " + name + " cannot be promoted: " + why;
     }
   }
 
   record NoPreviousSpec(String id) implements ServiceRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "service " + id + " does not have a previous spec";
@@ -140,22 +125,12 @@ public sealed interface ServiceRejection extends Rejection {
 
   record NoPortLeft() implements ServiceRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "no port between 30000 and 32767 is free: name the published ports";
     }
   }
 
   record NoIngressNetwork() implements ServiceRejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
     @Override
     public String message() {
       return "service needs ingress network, but no ingress network is present";

@@ -5,11 +5,6 @@ import io.skep.model.Rejection;
 /** Rejects a command that needs a webhook, because the named subscription has none. */
 public record NoWebhook(String name) implements Rejection {
   @Override
-  public Code code() {
-    return Code.FAILED_PRECONDITION;
-  }
-
-  @Override
   public String message() {
     return "subscription " + name + " has no webhook";
   }

@@ -9,11 +9,6 @@ public sealed interface TaskRejection extends Rejection {
   record OnAnotherNode(String id, @Nullable NodeId assignedNode, NodeId requestedNode)
       implements TaskRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       String place = assignedNode == null ? "no node" : "node " + assignedNode;
       return "task " + id + " is on " + place + " (asked for node " + requestedNode + ")";
@@ -23,11 +18,6 @@ public sealed interface TaskRejection extends Rejection {
   /** The task cannot be assigned, because it has ended or should stop. */
   record NotAssignable(String id, String state) implements TaskRejection {
     @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-
-    @Override
     public String message() {
       return "task " + id + " is " + state + " (expected: pending)";
     }
@@ -36,11 +26,6 @@ public sealed interface TaskRejection extends Rejection {
   record NoAddressLeft(String network, String subnets) implements TaskRejection {
     /** The start of the message, which a pending task shows as its error. */
     public static final String MESSAGE_PREFIX = "no address left in ";
-
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
 
     @Override
     public String message() {

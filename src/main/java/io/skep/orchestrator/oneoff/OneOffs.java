@@ -8,7 +8,6 @@ import io.skep.model.Immutable;
 import io.skep.model.NodeId;
 import io.skep.model.OneOffNames;
 import io.skep.model.Rejection;
-import io.skep.model.Rejection.Code;
 import io.skep.model.ServiceId;
 import io.skep.model.TaskId;
 import io.skep.model.spec.BackupLabels;
@@ -29,12 +28,7 @@ public final class OneOffs {
   /** The limit on unfinished one-off tasks per service. */
   static final int MAX_CONCURRENT = 32;
 
-  record NotRunnable(String message) implements Rejection {
-    @Override
-    public Code code() {
-      return Code.FAILED_PRECONDITION;
-    }
-  }
+  record NotRunnable(String message) implements Rejection {}
 
   private OneOffs() {}
 
