@@ -357,7 +357,7 @@ public record AddressAllocations(
       }
     }
     PortAllocations ports =
-        PortAllocations.allocate(this, id, service == null ? null : service.spec());
+        PortAllocations.allocateLegacy(this, id, service == null ? null : service.spec());
     ServiceAddresses all = new ServiceAddresses(vips, ports.ports());
     return new AddressAllocations(
         updatedNetworks,

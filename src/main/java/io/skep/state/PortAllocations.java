@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -33,8 +34,20 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     return port >= MIN_DYNAMIC_PORT && port <= MAX_DYNAMIC_PORT;
   }
 
+  /** A dynamic port keeps its number, unless another port of the service has that number. */
   static PortAllocations allocate(
       AddressAllocations allocations, ServiceId id, @Nullable ServiceSpec spec) {
+    return allocate(allocations, id, spec, false);
+  }
+
+  /** For events that store no ports: their replay must repeat the duplicates of old releases. */
+  static PortAllocations allocateLegacy(
+      AddressAllocations allocations, ServiceId id, @Nullable ServiceSpec spec) {
+    return allocate(allocations, id, spec, true);
+  }
+
+  private static PortAllocations allocate(
+      AddressAllocations allocations, ServiceId id, @Nullable ServiceSpec spec, boolean isLegacy) {
     boolean hadFreePorts = true;
     List<PortConfig> all = new ArrayList<>();
     PMap<String, Long> lastAssigned = allocations.lastPorts();
@@ -43,13 +56,21 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
     List<PortConfig> requested = spec == null ? List.of() : Endpoints.ports(spec);
     requested.stream().filter(port -> !isDynamic(port)).forEach(all::add);
     List<PortConfig> dynamic = requested.stream().filter(PortAllocations::isDynamic).toList();
-    Map<PortConfig, Long> previousNumbers = new HashMap<>();
-    previousPorts.forEach(
-        port ->
-            previousNumbers.putIfAbsent(withPublishedPort(port, NO_PORT), port.publishedPort()));
+    Map<PortConfig, List<PortConfig>> previous =
+        previousPorts.stream().collect(Collectors.groupingBy(it -> withPublishedPort(it, NO_PORT)));
+    Set<String> used =
+        all.stream()
+            .filter(Endpoints::isIngress)
+            .map(PortAllocations::key)
+            .collect(Collectors.toCollection(HashSet::new));
     Map<String, BitSet> taken = dynamic.isEmpty() ? Map.of() : takenPorts(allocations, all);
     for (PortConfig port : dynamic) {
-      long assigned = previousNumbers.getOrDefault(port, NO_PORT); // A port keeps its number.
+      long assigned =
+          previous.getOrDefault(port, List.of()).stream()
+              .filter(it -> isLegacy || !used.contains(key(it)))
+              .findFirst()
+              .map(PortConfig::publishedPort)
+              .orElse(NO_PORT);
       if (assigned == 0) {
         String protocol = String.valueOf(port.protocol());
         long lastPort = lastAssigned.getOrDefault(protocol, MIN_DYNAMIC_PORT - 1);
@@ -60,6 +81,7 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
       }
       all.add(withPublishedPort(port, assigned));
       markTaken(taken, all.getLast());
+      used.add(key(all.getLast()));
     }
     return new PortAllocations(all, lastAssigned, hadFreePorts);
   }
@@ -77,6 +99,10 @@ record PortAllocations(List<PortConfig> ports, PMap<String, Long> last, boolean 
       }
     }
     return next;
+  }
+
+  private static String key(PortConfig port) {
+    return port.publishedPort() + "/" + port.protocol();
   }
 
   static boolean isDynamic(PortConfig port) {

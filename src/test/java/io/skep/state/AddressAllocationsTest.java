@@ -187,6 +187,21 @@ final class AddressAllocationsTest {
         .containsExactly(30_001L);
   }
 
+  /** The next update once gave all three ports the number 8080. */
+  @Test
+  void portsWithTheSameTargetKeepTheirOwnNumbers() {
+    ServiceId id = new ServiceId("web");
+    PortConfig dynamic = port(80, 0, "ingress");
+    serve("web", "vip", new PortConfig[] {port(80, 8080, "ingress"), dynamic, dynamic});
+
+    assertThat(
+            PortAllocations.allocate(
+                    view.shared().addresses(), id, view.service(id).orElseThrow().value().spec())
+                .ports())
+        .extracting(PortConfig::publishedPort)
+        .containsExactly(8080L, 30_000L, 30_001L);
+  }
+
   @Test
   void aFullSubnetGivesNothingMore() {
     network("a", new IpamPool("10.9.0.0/29", null, null, null));
