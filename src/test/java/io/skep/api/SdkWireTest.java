@@ -72,7 +72,7 @@ final class SdkWireTest {
   private static void engine(FakeEngine.Conversation asked) throws IOException {
     String target = asked.request().target();
     if (target.contains("/containers/json")) {
-      assertThat(target).doesNotContain("is-task");
+      assertThat(target).doesNotContain("is-task").doesNotContainPattern("all=0.*all=1");
       String task = "{\"Id\":\"%s\",\"Labels\":{\"com.docker.swarm.task.id\":\"x\"}}";
       asked.answer(
           200,
@@ -365,6 +365,8 @@ final class SdkWireTest {
         .containsExactly("mine");
     assertThat(listed("/containers/json?limit=1&", "{\"is-task\":[\"true\"]}", "Id"))
         .containsExactly("t1");
+    assertThat(listed("/containers/json?all=0&limit=1&", "{\"is-task\":[\"0\"]}", "Id"))
+        .containsExactly("mine");
   }
 
   /** Like Go, rejects a media type with an error anywhere in it. */

@@ -49,8 +49,8 @@ final class ContainerList implements Handler {
   /** The filter's value; empty if it is missing or malformed, which the engine will reject. */
   private static Optional<Boolean> isTaskFilter(ApiRequest request) {
     List<String> values = request.filters(400).getOrDefault(FILTER, List.of()); // 400 if malformed
-    return values.size() == 1 && List.of("true", "false").contains(values.getFirst())
-        ? Optional.of(values.getFirst().equals("true"))
+    return values.size() == 1 && values.getFirst().matches("true|false|1|0")
+        ? Optional.of(values.getFirst().matches("true|1"))
         : Optional.empty();
   }
 
@@ -69,14 +69,14 @@ final class ContainerList implements Handler {
    */
   private static String unfilteredQuery(ApiRequest request) {
     StringJoiner query = new StringJoiner("&");
+    if (limit(request) < Integer.MAX_VALUE) {
+      query.add("all=1"); // first, because the engine reads only the first value
+    }
     for (Map.Entry<String, List<String>> each : request.query().values().entrySet()) {
       String name = each.getKey();
       if (!List.of("filters", "limit").contains(name)) {
         each.getValue().forEach(value -> query.add(name + "=" + UrlText.encode(value)));
       }
-    }
-    if (limit(request) < Integer.MAX_VALUE) {
-      query.add("all=1");
     }
     ObjectNode otherFilters = JsonNodeFactory.instance.objectNode();
     request.filters(400).entrySet().stream()
@@ -98,7 +98,7 @@ final class ContainerList implements Handler {
         }
       }
     } catch (IOException malformed) {
-      throw new ApiException(502, "the engine's answer is no JSON: " + malformed.getMessage());
+      throw new ApiException(502, "the engine's answer is not JSON: " + malformed.getMessage());
     }
     return matching;
   }
