@@ -40,9 +40,6 @@ public final class Directories {
 
   /** Deletes a file or directory tree, if it exists. Does not follow links. */
   public static void delete(Path tree) throws IOException {
-    if (!Files.exists(tree)) {
-      return;
-    }
     for (Path file : walk(tree)) {
       Files.deleteIfExists(file);
     }

@@ -36,6 +36,13 @@ final class DirectoriesTest {
   }
 
   @Test
+  void aDanglingLinkIsDeleted() throws IOException {
+    Directories.delete(Files.createSymbolicLink(folder.resolve("link"), folder.resolve("none")));
+
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
   void deletingFollowsNoLink() throws IOException {
     Path kept = Files.createFile(Files.createDirectory(folder.resolve("other")).resolve("kept"));
     Path tree = Files.createDirectory(folder.resolve("tree"));
