@@ -6,9 +6,10 @@ import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x500.style.IETFUtils;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -57,9 +58,10 @@ final class CrossSignRequest {
             : List.of(new SignRequest.Name(organization, unit)));
   }
 
-  private static String attribute(X500Name name, ASN1ObjectIdentifier type) {
-    return name.getRDNs(type).length == 0
-        ? ""
-        : IETFUtils.valueToString(name.getRDNs(type)[0].getFirst().getValue());
+  static String attribute(X500Name name, ASN1ObjectIdentifier type) {
+    RDN[] found = name.getRDNs(type);
+    return found.length > 0 && found[0].getFirst().getValue() instanceof ASN1String text
+        ? text.getString()
+        : "";
   }
 }
