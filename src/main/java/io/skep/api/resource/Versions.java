@@ -50,6 +50,6 @@ public final class Versions {
   /** Swarm's error; {@code true} marks it as a manager's, whose message has the gRPC code. */
   private static ApiException outOfSequence() {
     return ErrorResponses.of(
-        new SpecFault(true, io.skep.model.Rejection.Code.UNKNOWN, "update out of sequence"));
+        SpecFault.ofManager(io.skep.model.Rejection.Code.UNKNOWN, "update out of sequence"));
   }
 }

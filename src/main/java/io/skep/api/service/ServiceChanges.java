@@ -239,8 +239,7 @@ public final class ServiceChanges {
   // byManager = true: as in Swarm's managers, the message includes the gRPC code.
   private static ApiException migrationRequired() {
     return ErrorResponses.of(
-        new SpecFault(
-            true,
+        SpecFault.ofManager(
             Rejection.Code.UNIMPLEMENTED,
             "networks must be migrated to TaskSpec before being changed"));
   }

@@ -24,8 +24,7 @@ final class TemplateChecks {
       SpecTemplates.expand(container, TaskContext.SAMPLE);
       return Optional.empty();
     } catch (TemplateException e) {
-      // true: worded as an error of Swarm's managers
-      return Optional.of(new SpecFault(true, Rejection.Code.INVALID_ARGUMENT, e.message()));
+      return Optional.of(SpecFault.ofManager(Rejection.Code.INVALID_ARGUMENT, e.message()));
     }
   }
 }

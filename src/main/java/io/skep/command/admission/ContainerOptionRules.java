@@ -109,8 +109,7 @@ final class ContainerOptionRules {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new SpecFault(
-                true,
+            SpecFault.ofManager(
                 Rejection.Code.FAILED_PRECONDITION,
                 ("these services would gain container options: %s (expected: no container label"
                         + " io.skep.option.* in a spec, a previous spec or a task; remove the labels, then run"

@@ -73,7 +73,6 @@ final class DeviceRules {
   }
 
   private static Optional<Rejection> refusal(String message) {
-    // true: worded as an error of Swarm's managers
-    return Optional.of(new SpecFault(true, Rejection.Code.FAILED_PRECONDITION, message));
+    return Optional.of(SpecFault.ofManager(Rejection.Code.FAILED_PRECONDITION, message));
   }
 }

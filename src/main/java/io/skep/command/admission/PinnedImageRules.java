@@ -40,8 +40,7 @@ final class PinnedImageRules {
         .findFirst()
         .map(
             name ->
-                new SpecFault(
-                    true, // reported by a manager
+                SpecFault.ofManager(
                     Rejection.Code.FAILED_PRECONDITION,
                     ("service %s names an image that is pinned by its ID (expected: another image"
                             + " in its spec, its previous spec and its tasks)")

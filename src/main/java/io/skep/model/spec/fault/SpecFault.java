@@ -7,6 +7,14 @@ import io.skep.model.Rejection;
  * managers report it, which adds the gRPC code to the message, and false if dockerd does earlier.
  */
 public record SpecFault(boolean byManager, Code code, String message) implements Rejection {
+  public static SpecFault ofManager(Code code, String message) {
+    return new SpecFault(true, code, message);
+  }
+
+  public static SpecFault ofEngine(Code code, String message) {
+    return new SpecFault(false, code, message);
+  }
+
   /** An error that the Docker engine finds while it parses the spec. */
   public static SpecFault malformed(String message) {
     return new SpecFault(false, Code.INVALID_ARGUMENT, message);

@@ -45,21 +45,20 @@ public final class NetworkSpecs {
         () ->
             PREDEFINED_NAMES.contains(name)
                 ? Optional.of(
-                    new SpecFault(
-                        false,
+                    SpecFault.ofEngine(
                         Code.PERMISSION_DENIED,
                         "operation is not permitted on predefined " + name + " network "))
                 : Optional.empty(),
         () ->
             spec.configFrom() != null && hasOwnConfiguration(spec)
-                ? Optional.of(new SpecFault(false, Code.PERMISSION_DENIED, CONFIG_FROM_CONFLICT))
+                ? Optional.of(SpecFault.ofEngine(Code.PERMISSION_DENIED, CONFIG_FROM_CONFLICT))
                 : Optional.empty(),
         () -> pools(spec).flatMap(NetworkSpecs::checkSubnet).findFirst(),
         () ->
             BUILT_IN_DRIVERS.contains(driver)
                 ? Optional.empty()
                 : Optional.of(
-                    new SpecFault(false, Code.NOT_FOUND, "plugin \"" + driver + "\" not found")),
+                    SpecFault.ofEngine(Code.NOT_FOUND, "plugin \"" + driver + "\" not found")),
         () -> SpecFaults.invalidIf(name.isEmpty(), "name must be provided"),
         () ->
             SpecFaults.invalidIf(
@@ -113,10 +112,8 @@ public final class NetworkSpecs {
     return isCidr(subnet)
         ? Stream.empty()
         : Stream.of(
-            new SpecFault(
-                false,
-                Code.UNKNOWN,
-                "Invalid subnet " + subnet + " : invalid CIDR address: " + subnet));
+            SpecFault.ofEngine(
+                Code.UNKNOWN, "Invalid subnet " + subnet + " : invalid CIDR address: " + subnet));
   }
 
   private static Stream<SpecFault> checkRangeAndGateway(NetworkSpec.IpamPool pool) {

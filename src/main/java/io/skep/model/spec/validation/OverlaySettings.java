@@ -54,7 +54,6 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   }
 
   private static Optional<SpecFault> fault(String message) {
-    // false: as from the Docker Engine
-    return Optional.of(new SpecFault(false, Code.UNKNOWN, message));
+    return Optional.of(SpecFault.ofEngine(Code.UNKNOWN, message));
   }
 }
