@@ -45,8 +45,8 @@ public enum Default {
       "gets the swarm's API"),
   COMPOSE_WAITS(
       5,
-      "a service from a Compose file whose node with data is away",
-      "may start empty elsewhere after the swarm's waiting time",
+      "a service from a Compose file whose volume is on a node that is down",
+      "may start empty elsewhere after the data policy's timeout",
       "waits for that node"),
   ONE_WRITER(
       5,
@@ -77,7 +77,7 @@ public enum Default {
       5,
       "a field of a service that Skep does not know",
       "is dropped",
-      "is dropped, and needs the right privileged"),
+      "is dropped, and the client needs the permission privileged"),
   COMPOSE_CONTAINERS(
       5,
       "a new task with Compose's rules",
@@ -85,7 +85,7 @@ public enum Default {
       "is found at its own address, and stays stopped until docker start"),
   OVERLAPPING_MONITORING(
       5,
-      "a service that depends on a changed one with Compose's rules",
+      "a service that depends on a changed service, if that has Compose's rules",
       "waits until that one's monitoring period is over",
       "changes as soon as that one is healthy; a job still waits");
 

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that each {@link DeviceLabel} in effect is valid, and was set with the privileged right.
- * Earlier releases let anybody store the label, so an upgrade to the storage format that honours it
- * is refused while any service has it.
+ * Validates the {@link DeviceLabel}, which gives a container devices of its host. The API requires
+ * the permission "privileged" for it, but earlier releases let anybody store it. So an upgrade to
+ * the storage format that honours the label is refused while any service has it.
  */
 final class DeviceRules {
   private DeviceRules() {}

@@ -26,7 +26,7 @@ public final class InnerResolvers implements Closeable {
   private final Semaphore forwardPermits = new Semaphore(MAX_FORWARDED_QUERIES, true);
   private final Map<Long, InnerResolver> byPid = new HashMap<>();
 
-  /** The PIDs of new resolvers' containers, whose sockets may still bypass the redirect. */
+  /** Containers with a new resolver; their old conntrack entries still bypass the redirect. */
   private final Set<Long> newlyOpened = new HashSet<>();
 
   /**
@@ -37,6 +37,7 @@ public final class InnerResolvers implements Closeable {
   public Map<Long, List<String>> open(
       NameTable names, List<NetworkedContainer> containers, Set<String> hostAddresses) {
     Map<Long, List<String>> rules = new HashMap<>();
+    // Resolvers suppress names in docker_gwbridge, where containers cannot reach each other.
     GwBridgeNames hiddenNames = GwBridgeNames.of(containers);
     servedContainers(names, containers)
         .forEach(
