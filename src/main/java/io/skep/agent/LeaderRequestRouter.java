@@ -37,6 +37,7 @@ record LeaderRequestRouter(
           case AgentQuestion.FindImages request -> steps.awaitedImages().answer(request);
           // Asks whether this node could pull an image.
           case AgentQuestion.AskRegistry request -> steps.awaitedImages().answer(request);
+          // Protects an image that was sent by another node against removal.
           case AgentQuestion.KeepImage request -> steps.awaitedImages().answer(request);
           case AgentQuestion.MountVolume request -> mount(request);
           case AgentQuestion.UnmountVolume request ->
@@ -50,7 +51,7 @@ record LeaderRequestRouter(
               moves
                   .protectFromPrune(request.volumes())
                   .thenCompose(_ -> steps.checkVolumes(request));
-          // Deletes the data for a return to Docker Swarm.
+          // Deletes the files that were kept for a return to Docker Swarm.
           case AgentQuestion.FinishMigration _ -> calls.runWithoutTimeout(this::finishMigration);
           case AgentQuestion.ChangeContainer request -> steps.changeContainer(request);
           case AgentQuestion.Transfer request -> parts.transfers().answer(request);

@@ -31,7 +31,7 @@ public final class JoinTrust {
     X509Certificate[] certificates = Pem.certificates(chain).toArray(X509Certificate[]::new);
     try {
       CredentialState.trustManagerFor(Pem.certificates(roots))
-          .checkServerTrusted(certificates, "UNKNOWN");
+          .checkServerTrusted(certificates, "UNKNOWN"); // the JDK's authType for TLS 1.3
     } catch (CertificateException e) {
       CertificateException translated = X509Errors.of(e, certificates);
       throw new PkiException(String.valueOf(translated.getMessage()), translated);

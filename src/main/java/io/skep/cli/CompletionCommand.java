@@ -33,7 +33,7 @@ public final class CompletionCommand implements Runnable {
     spec.commandLine().getOut().print(script(shell, Main.commandLine()));
   }
 
-  /** Returns the script. Commands that the parser lacks are completed without their options. */
+  /** Returns the script. Commands that are not defined in picocli are completed by name only. */
   public static String script(String shell, CommandLine skep) {
     CommandList.addPlaceholders(skep);
     return switch (shell) {

@@ -32,7 +32,7 @@ public final class AdmissionControl {
     this.commandLocks = new CommandLocks(maxWaiting, executor);
   }
 
-  /** Calls {@code send} if the rule allows. It must complete once the view holds the outcome. */
+  /** Calls {@code send} if the rule allows; its stage must end once the view has the outcome. */
   public CompletableFuture<CommandResult> decide(
       AdmissionRule rule, Supplier<? extends CompletionStage<CommandResult>> send) {
     if (!rule.locks().isEmpty()) {

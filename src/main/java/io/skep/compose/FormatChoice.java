@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Whether a file is read with Compose or stack semantics, and why (a clause to follow "because").
  * The request decides first, then the file, then the deployed stack. A new stack is read as Compose
- * if it takes over a running Compose project, or is not evidently written for Swarm.
+ * if it takes over a running Compose project, or is not evidently written for Swarm. {@code
+ * LEGACY_COMPOSE} is how Skep 0.3.0 read the files that only Compose accepts.
  */
 record FormatChoice(FileFormat format, String reason) {
   static final String REQUEST_FIELD = "readAs";

@@ -39,12 +39,12 @@ final class Security {
   static Privileges privileges(
       Project project, Value service, ContainerOptionLabels containerOptions) {
     List<String> options = new ArrayList<>();
-    if (project.honoursElseWarns(service.get("security_opt"))) {
+    if (project.honoursElseWarns(service.get("security_opt"))) { // not in a stack file
       for (Value item : service.get("security_opt").items()) {
         String option = item.text().replaceFirst("[=:]", ":");
         if (SUPPORTED.matcher(option).matches()) {
           options.add(option);
-        } else if (!project.isCompose()) {
+        } else if (!project.isCompose()) { // read by the rules of Skep 0.3.0
           item.ignore("only no-new-privileges, label, and unconfined seccomp or apparmor apply");
         } else if (option.startsWith("apparmor:")) {
           containerOptions.putUnlessEmpty(

@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** The messages that a {@link RemoteAgent} session receives besides the dispatcher's. */
 sealed interface SessionEvent extends AgentMessage {
-  /** An event of the session's connection. */
   record ConnectionEvent(FrameStream.Event event) implements SessionEvent {}
 
   /** The session may register with this dispatcher now. */

@@ -35,7 +35,7 @@ public final class SessionHolders {
     this.self = self;
   }
 
-  /** Decides about a new session from this IP; a dead one closes after {@code silenceTimeout}. */
+  /** Decides on a new session from this IP. A dead session ends within {@code silenceTimeout}. */
   Outcome decide(NodeId id, Node node, String address, Duration silenceTimeout, long now) {
     if (isKnownClone(node, address)) {
       return Outcome.DUPLICATE;

@@ -29,7 +29,7 @@ final class DiscoveryPublisher {
     List<String> errors = new ArrayList<>();
     for (Discovery backend : addresses.isEmpty() ? List.<Discovery>of() : backends) {
       try {
-        // A swarm forked from another's backup must not overwrite that swarm's addresses.
+        // A swarm restored as a fork (forkIndex > 0) must not overwrite the original's addresses.
         if (view.current().forkIndex() > 0) {
           backend.announceUnlessTaken(addresses);
         } else {

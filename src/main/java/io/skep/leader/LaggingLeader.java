@@ -20,11 +20,7 @@ public final class LaggingLeader {
 
   private final Set<String> triedSuccessors = new HashSet<>();
 
-  /**
-   * Returns the ID of the manager that should lead instead; empty to keep the leadership.
-   *
-   * @param successors the other managers that respond, best candidate first
-   */
+  /** Picks a new leader's ID among the responding managers (best first); empty to keep leading. */
   public synchronized Optional<String> chooseSuccessor(
       long unappliedEvents, List<Manager> successors) {
     if (unappliedEvents <= MAX_UNAPPLIED_EVENTS) {

@@ -37,6 +37,7 @@ final class HistoryLength {
       long specsThatFit = limits.max(Limit.SWARM_MEMORY) / Size.of(service.spec()).heapBytes();
       length = Math.min(length, Math.max(DEFAULT_LENGTH, specsThatFit));
     }
+    // If the swarm has more ended tasks than its limit, all slots (replicas) share the limit.
     long maxEndedTasks = limits.max(Limit.ENDED_TASKS);
     if (view.tasks().size() <= maxEndedTasks) {
       return length;

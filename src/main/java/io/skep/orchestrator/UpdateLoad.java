@@ -1,9 +1,9 @@
 package io.skep.orchestrator;
 
 /**
- * The counters by which a rolling update limits its parallelism, summed over some slots.
+ * The counters by which a rolling update limits its parallelism, summed over some slots (replicas).
  *
- * @param busy tasks of the update that are not running yet, or for less than the update delay
+ * @param busy tasks of the update that do not run yet, or have run for less than the update delay
  * @param unplaced tasks of the update that find no node, in slots where nothing runs
  * @param lost how many fewer of the slots are running than before the update
  * @param affected slots that the update changes

@@ -62,7 +62,6 @@ final class UpdateTimeout {
     return isRetry || start.isAfter(task.createdAt()) ? start : task.createdAt();
   }
 
-  /** Returns the message for a task that has missed the deadline. */
   String reason(SlotTask task) {
     String timeoutText = UpdateDeadline.labelValue(service.service().spec()).orElse("");
     return "task %s not running within %s (%s)"

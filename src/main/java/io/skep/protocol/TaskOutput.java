@@ -60,10 +60,7 @@ public record TaskOutput(
     return new TaskOutput(List.of(), false, null, note);
   }
 
-  /**
-   * Drops colors, replaces other control characters, and truncates. Idempotent, because managers
-   * compare their copies.
-   */
+  /** Cleans and truncates. Must be idempotent, because managers compare their copies. */
   private static String sanitize(String text) {
     String cleaned = CONTROLS.matcher(COLORS.matcher(text).replaceAll("")).replaceAll("\uFFFD");
     return PlainText.shortened(cleaned, MAX_LINE_LENGTH);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The resources and ports that one task occupies on a node.
  *
  * @param generic the generic resources (such as GPUs) assigned to the task; null for none
- * @param active whether the task counts for the ranking of nodes; a task that was told to stop only
- *     occupies resources
+ * @param active whether the task should run ("is wanted"), and so counts for the ranking of nodes;
+ *     a task that was told to stop only occupies resources
  */
 record Claim(
     NodeId node,

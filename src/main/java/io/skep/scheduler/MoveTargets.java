@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks which nodes could run slots whose local volumes are to move there. Not thread-safe. */
 public final class MoveTargets {
-  /** A slot that is to move, with its tasks' spec. Without a task, only placement is checked. */
+  /** A slot (replica) that is to move. Without a task, only its spec's placement is checked. */
   public record MovingSlot(String name, TaskGroup group, @Nullable Task task) {}
 
   private final Map<NodeId, NodeInfo> nodes;

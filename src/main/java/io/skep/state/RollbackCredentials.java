@@ -44,7 +44,7 @@ public final class RollbackCredentials {
   public static List<Sealed> credentialsFor(Service service, String image) {
     ServiceSpec previous = service.previousSpec();
     return Stream.concat(
-            Stream.ofNullable(service.registryAuth())
+            Stream.ofNullable(service.registryAuth()) // encrypted ("sealed")
                 .filter(_ -> ImageName.shareRegistry(service.spec().image(), image)),
             Stream.ofNullable(service.previousRegistryAuth())
                 .filter(_ -> previous != null && ImageName.shareRegistry(previous.image(), image)))

@@ -29,7 +29,7 @@ record ContainerRequests(Engine engine, PayloadFiles secretFiles, TaskSockets so
     return ContainerRequest.of(
             task,
             expanded.withHostnameEnvMounts(expanded.hostname(), expanded.env(), mounts),
-            secretFiles.write(task, expanded, engine::confinement))
+            secretFiles.write(task, expanded, engine::confinement)) // userns-remap, SELinux
         .withOptions(new SharedContainers(engine).resolvedOptions(task));
   }
 

@@ -72,7 +72,7 @@ public final class TreeReceiver {
 
   private static void removeIfUnused(Directory pool, String name, FileStatus status)
       throws IOException {
-    if (status.links() == 1) {
+    if (status.links() == 1) { // only the pool still links to the file
       pool.removeFile(name);
     }
   }

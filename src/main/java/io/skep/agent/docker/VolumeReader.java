@@ -19,6 +19,7 @@ final class VolumeReader {
     if (!LocalVolumes.isLocal(volume.path("Driver").asText(), options)) {
       return true;
     }
+    // For a bind, checks the file system type of the innermost mount that holds the directory.
     String directory = volume.at("/Options/device").asText() + "/";
     return volume.at("/Options/o").asText().contains("bind")
         && hostMountTable

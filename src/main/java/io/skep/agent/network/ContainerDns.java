@@ -34,10 +34,7 @@ final class ContainerDns implements Closeable {
     this.standIn = standIn;
   }
 
-  /**
-   * Starts a resolver in each new container. Returns the nftables rules that redirect DNS queries
-   * to these resolvers, by container PID.
-   */
+  /** Starts a resolver in each new container; returns the nftables DNS redirects, by PID. */
   Map<Long, List<String>> prepare(
       Endpoints endpoints, NodeLayout layout, List<NetworkedContainer> containers) {
     List<String> ids = layout.networks().stream().map(OverlayNetwork::id).toList();
@@ -61,7 +58,7 @@ final class ContainerDns implements Closeable {
     NameServer running = server == null ? new NameServer(UNKNOWN_CLIENT_TIMEOUT) : server;
     server = running;
     running.update(dnsData);
-    running.listenAtGateways(layout.gateways().pid());
+    running.listenAtGateways(layout.gateways().pid()); // in the overlay gateways' namespace
     running.listen(addresses);
     standIn.saveRecords(() -> NameRecords.of(endpoints.state(), networks, containers, addresses));
   }

@@ -43,7 +43,7 @@ final class PromotionRequests {
         .withChanges(pinCanaries(context, ids));
   }
 
-  /** Puts the canaries' revisions into the body; returns how they differ from the old specs. */
+  /** Puts the canaries' revisions into the body; returns the spec changes, for the approver. */
   private static List<String> pinCanaries(RequestContext context, List<ServiceId> ids)
       throws IOException {
     ObjectNode body = Json.object();

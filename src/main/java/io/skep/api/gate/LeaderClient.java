@@ -35,10 +35,7 @@ public interface LeaderClient {
    */
   CompletionStage<ApiResponse> runOnLeader(ApiRequest request, Handler localHandler);
 
-  /**
-   * Handles a read on this manager, once its view includes all changes acknowledged before this
-   * call. If the view cannot catch up, the leader answers.
-   */
+  /** Handles a read here after {@link #upToDate}; if the view cannot catch up, the leader does. */
   default CompletionStage<ApiResponse> read(ApiRequest request, Handler localHandler) {
     return localHandler.handle(request);
   }

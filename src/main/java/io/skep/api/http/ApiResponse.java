@@ -9,10 +9,7 @@ import java.util.Optional;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/**
- * The response to an API request. An empty {@code contentType} omits that header; {@code headers}
- * are sent in addition to those that every response has.
- */
+/** The response to an API request; {@code headers} are added to those that all responses have. */
 public record ApiResponse(
     int status, Optional<String> contentType, List<Headers.Header> headers, Body body) {
 

@@ -18,7 +18,7 @@ public final class ForwardedApi {
   /** The header with the request's id on the manager that received it. */
   public static final String REQUEST_ID_HEADER = "X-Skep-Request";
 
-  /** Set if a previous leader got the request but did not respond: a log index from before that. */
+  /** On a resend after a leader did not respond: a log index from before the first attempt. */
   public static final String AFTER_INDEX_HEADER = "X-Skep-After";
 
   private static final Set<String> MANAGER_ONLY_HEADERS =

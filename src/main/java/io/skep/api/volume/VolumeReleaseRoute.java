@@ -45,7 +45,7 @@ public record VolumeReleaseRoute(ManagerGate gate, Idempotency idempotency) {
     JsonNode body = parseBody(request);
     // without detaching through the CSI driver
     boolean withoutDriver = body.path("withoutDriver").asBoolean();
-    SwarmView view = swarm.view().current();
+    SwarmView view = swarm.view().current(); // the swarm's state
     ObjectLookup.Found<VolumeId, Volume> volume = VolumeLookup.findIncludingRemoved(view, nameOrId);
     List<Attachment> attachments =
         switch (VolumeRelease.of(

@@ -29,7 +29,7 @@ final class RevisionCursor {
     }
   }
 
-  /** An event that creates a revision. The mark says whether the update was automatic. */
+  /** An event that creates a revision. The info says whether the update was automatic. */
   record RevisionEvent(long sequenceNr, RevisionInfo mark) {
     static Optional<RevisionEvent> of(StoredEvent event) {
       return RevisionInfo.of(LoggedEvents.of(event).recorded())

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Erases the payloads of refusals (the events that record refused commands) beyond the age or count
- * limit. The swarm's state does not depend on them, so past states can still be restored. Blocks,
- * and is used by one thread.
+ * Erases ("empties") the payloads of refusals, the events that record refused commands, beyond the
+ * age or count limit. The swarm's state does not depend on them, so past states can still be
+ * restored. Blocks, and is used by one thread.
  */
 final class RefusalRetention {
   private static final int PAGE_SIZE = 1_000;

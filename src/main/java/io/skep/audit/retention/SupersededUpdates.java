@@ -34,7 +34,7 @@ final class SupersededUpdates {
     this.log = log;
   }
 
-  /** Adds an existing service's next event, which an interrupted pass may have erased already. */
+  /** Adds a service's next event, which an interrupted pass may have erased ("emptied"). */
   void add(StoredEvent event) {
     String service = event.persistenceId();
     Optional<Update> current = asUpdate(event);

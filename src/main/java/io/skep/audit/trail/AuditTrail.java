@@ -28,10 +28,8 @@ public final class AuditTrail {
   }
 
   /**
-   * Starts writing; called when this node becomes the leader.
-   *
-   * @param onBlocked receives the reason why writing is blocked; empty when writing resumes
-   * @param onFailure receives the failure that stopped the writer
+   * Starts writing; called when this node becomes the leader. {@code onBlocked} receives the reason
+   * why writing is blocked, or empty when writing resumes.
    */
   public synchronized void start(
       Consumer<Optional<String>> onBlocked, Consumer<Throwable> onFailure) {

@@ -6,7 +6,6 @@ import io.skep.model.display.PlainText;
 final class Columns {
   private Columns() {}
 
-  /** Returns the text escaped as one line, and padded with spaces to the width. */
   static String padded(String text, int width) {
     String line = PlainText.line(text);
     return line + " ".repeat(Math.max(0, width - width(line)));

@@ -31,7 +31,7 @@ public final class MoveRules {
     if (!view.supports(Feature.DATA_MOVES)) {
       return Optional.of(Feature.DATA_MOVES.unsupportedRejection());
     }
-    Moves moves = view.shared().moves();
+    Moves moves = view.shared().moves(); // all moves in the swarm's state
     if (moves.underWay().size() >= MAX_ACTIVE_MOVES) {
       return Optional.of(
           new MoveRejection(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refuses images that are pinned by ID, which nodes send to each other, while the swarm's storage
  * format is too old for that feature. Earlier releases let anybody store such an image name, so the
- * upgrade to a format with the feature is refused while any service has one.
+ * upgrade to a format with the feature is refused while any service could start a task with one.
  */
 final class PinnedImageRules {
   private PinnedImageRules() {}

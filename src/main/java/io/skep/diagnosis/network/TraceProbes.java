@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The last step of tracing a container's connection: probes from a node to others, by name. */
+/** The last step of a connection trace: test packets between a node and the named other nodes. */
 record TraceProbes(Peer node, Set<String> others, CompletableFuture<NetworkCheck.Result> result) {
 
   static TraceProbes start(NetworkCheck check, Peer node, Set<String> others) {

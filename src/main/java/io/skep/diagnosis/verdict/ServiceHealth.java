@@ -42,7 +42,6 @@ public record ServiceHealth(
         verdict, tasks.running(), tasks.desired(), tasks.completed(), tasks.validUntil());
   }
 
-  /** Evaluates a service by its tasks alone. */
   public static ServiceHealth ofTasks(SwarmView view, ServiceId id, Instant now) {
     return new ServiceEvaluator(view, id, now).evaluate();
   }

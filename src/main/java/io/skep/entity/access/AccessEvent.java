@@ -78,7 +78,7 @@ public sealed interface AccessEvent {
   /** The request, or its approval, was withdrawn. */
   record ApprovalWithdrawn(String id, String by, Instant time) implements AccessEvent, OfApproval {}
 
-  /** The approved request ran or entered a container; {@code attempt} identifies the retry. */
+  /** The approved request ran, or was let into a container (as by exec), in this attempt. */
   record ApprovalUsed(String id, String attempt, Instant time) implements AccessEvent, OfApproval {}
 
   /** Docker Engine refused this attempt to enter a container, so the approval is valid again. */

@@ -7,8 +7,8 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records each access to a container (exec, attach, copy, kill) once, even if a node resends it.
- * All kills of one task are recorded by the same entity.
+ * Records each access to a container (exec, attach, copy, kill) once, even if a node resends it. An
+ * entity may record several, such as all kills of a task, so it remembers their nodes and times.
  */
 public final class ExecRecordDecider
     implements Decider<ContainerEntered, ContainerEntered, RecentKeys> {

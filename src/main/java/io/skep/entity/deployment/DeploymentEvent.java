@@ -31,8 +31,8 @@ public sealed interface DeploymentEvent {
 
   /**
    * The rollout or the rollback is complete. {@code discarded} has the persistence ids of the
-   * secrets and configs that the deployment was to create and that do not exist, so that their keys
-   * are destroyed even if they were never created.
+   * secrets and configs that the deployment was to create and that do not exist, so that the keys
+   * that encrypt their content are destroyed even if the objects were never created.
    */
   record DeploymentEnded(DeploymentState outcome, List<String> discarded)
       implements DeploymentEvent {

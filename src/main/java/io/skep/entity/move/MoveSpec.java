@@ -69,6 +69,6 @@ public record MoveSpec(Host from, List<Part> parts, @Nullable Drain drain) {
     }
   }
 
-  /** A null deadline means the node's default. {@code leaveData} drains even if data remains. */
+  /** A null deadline means the node's default. {@code leaveData} drains even if volumes remain. */
   public record Drain(@Nullable String deadline, boolean leaveData) {}
 }

@@ -23,6 +23,7 @@ public final class AutomationNotices {
 
   public static List<String> forUpdate(Service service, UpdateService update) {
     ServiceSpec next = AutomatedSpecs.afterUpdate(service, update);
+    // null: left to the autoscaler
     Long requested = AutomatedSpecs.requestedReplicas(service, update);
     return Stream.of(
             outOfBoundsNotice(next, requested),

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 public final class CanaryNotices {
   private CanaryNotices() {}
 
-  /** Returns the notices for a service that has just been updated. */
   public static List<String> of(Service service) {
     ServiceSpec spec = service.spec();
     if (!service.awaitsPromotion()) {

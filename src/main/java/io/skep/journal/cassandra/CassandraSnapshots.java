@@ -15,14 +15,14 @@ import scala.runtime.BoxedUnit;
 
 /**
  * The snapshot store of pekko-persistence-cassandra with encrypted ("sealed") snapshots. They need
- * no protection against deposed leaders: an entity only contains committed events, so a snapshot
- * from a deposed leader may be old but is never wrong.
+ * no protection against deposed leaders: an entity's state only reflects committed events, so a
+ * snapshot from a deposed leader may be old but is never wrong.
  */
 public final class CassandraSnapshots extends CassandraSnapshotStore {
   private final CassandraJournal journal =
       CassandraJournalExtension.get(context().system()).journal();
 
-  /** Entities that saved a snapshot but have no events. Pekko allows that; Skep's never do it. */
+  /** Entities with a snapshot but no events, which Pekko allows but Skep never produces. */
   private final Set<String> withoutEvents = ConcurrentHashMap.newKeySet();
 
   /** Called by Pekko for each configured snapshot store. */

@@ -23,7 +23,7 @@ final class SequenceGapCheck {
     return sequenceNr < nextExpected || nextExpected > to;
   }
 
-  /** Returns the range that was not read, unless those events were deleted in the meantime. */
+  /** Returns the range that is lost: not read, and not deleted on purpose in the meantime. */
   Optional<LostRows> missing(EntityTable table) {
     return nextExpected > to || table.deletedTo(entity) >= nextExpected
         ? Optional.empty()

@@ -30,7 +30,7 @@ public final class NodeJob {
   }
 
   Term term() {
-    return context.term();
+    return context.term(); // the leader's components for its Raft term
   }
 
   SwarmView view() {

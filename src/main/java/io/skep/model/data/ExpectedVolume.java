@@ -20,7 +20,6 @@ public record ExpectedVolume(
     boolean claimed,
     boolean keepsFiles,
     Sharing sharing) {
-  /** The maximum number of volumes that the leader sends to a node. */
   public static final int MAX_PER_NODE = 2_000;
 
   /** A service's name, and the program (what its containers execute) of its spec. */
@@ -74,12 +73,14 @@ public record ExpectedVolume(
     if (!state.mayHoldData()) {
       return found.exists() ? CopyState.EMPTY : state;
     }
+    // No files are left. A valid ID shows that the directory is still the one that was marked.
     if (!found.validId().isEmpty() && (id.isEmpty() || id.equals(found.id()) || inUse)) {
       return keepsFiles && found.filledWhileIdle() && !inUse ? CopyState.EMPTIED : CopyState.EMPTY;
     }
     if (found.exists() && state == CopyState.UNKNOWN && id.isEmpty()) {
       return CopyState.EMPTY; // No files were ever seen in it.
     }
+    // A marker ID starts with its disk's ID. MISSING: the disk is absent, and may come back.
     boolean sameDisk = !found.diskId().isEmpty() && id.startsWith(found.diskId());
     return sameDisk && !id.equals(found.id()) ? CopyState.REMOVED : CopyState.MISSING;
   }

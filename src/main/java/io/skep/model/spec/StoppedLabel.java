@@ -1,9 +1,6 @@
 package io.skep.model.spec;
 
-/**
- * The service label that {@code skep stop} sets. A service with it keeps its replicas and slots,
- * but runs no task.
- */
+/** The label of {@code skep stop}: the service keeps its replicas and slots but runs no task. */
 public final class StoppedLabel {
   public static final String LABEL = "io.skep.stopped";
 

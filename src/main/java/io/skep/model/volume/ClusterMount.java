@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A task's mount of type {@code cluster}, which uses a CSI volume.
- *
- * @param source the name of a volume, or {@code group:NAME} for any volume of that group
- */
+/** A task's mount of type {@code cluster}; the source is a CSI volume or {@code group:NAME}. */
 public record ClusterMount(String source, String target, boolean writes) {
   public static final String TYPE = "cluster";
 

@@ -6,8 +6,9 @@ import io.skep.orchestrator.volume.VolumeContext.VolumeTask;
 import java.time.Duration;
 
 /**
- * Plans the status changes of tasks that wait for a cluster (CSI) volume or cannot have it. A grant
- * is a task's right to use the volume; a cause is the log index of the triggering event.
+ * Plans the status changes of tasks that wait for a cluster (CSI) volume or cannot have it. A user
+ * is a task that mounts the volume, and a grant is its right to do so. Each change cites its cause:
+ * the log index of the volume's last change, or of its last spec change ({@code desiredIndex}).
  */
 record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
   /**
@@ -33,6 +34,7 @@ record TaskStatusPlan(VolumeContext context, VolumePlanBuilder builder) {
     }
   }
 
+  /** Shows why the task waits as its error; rejects it if the volume keeps failing on its node. */
   void reportWait(VolumeTask user) {
     TaskStatus status = user.task().status();
     String why = user.isWaitingForVolumes() ? VolumeWaits.of(context, user).orElse(null) : null;

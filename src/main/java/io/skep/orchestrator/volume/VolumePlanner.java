@@ -16,7 +16,8 @@ import java.util.TreeSet;
 /**
  * Grants a cluster (CSI) volume to the tasks that may start, and takes it from nodes that no longer
  * need it. It only issues commands; {@link VolumeCalls} derives the driver calls from their
- * results. A volume's "users" are the tasks that mount it.
+ * results. A volume's "users" are the tasks that mount it; {@code shared()} holds the swarm-wide
+ * objects.
  */
 public final class VolumePlanner implements Planner<VolumeId> {
 
@@ -36,7 +37,7 @@ public final class VolumePlanner implements Planner<VolumeId> {
     }
     TaskStatusPlan statusPlan = new TaskStatusPlan(context, builder);
     context.users().forEach(statusPlan::stopIfVolumeLost);
-    if (!context.volume().suspended()) { // suspended: the swarm was restored
+    if (!context.volume().suspended()) { // suspended after a restore from a backup
       context.volume().attachments().forEach(new AttachmentPlan(context, builder)::plan);
       new GrantPlan(context, builder).plan();
     }

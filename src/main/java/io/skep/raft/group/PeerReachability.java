@@ -21,7 +21,6 @@ final class PeerReachability {
     reachable.forEach(id -> reachableSince.putIfAbsent(id, nowNanos));
   }
 
-  /** The reachable members except the leader, starting with the one reachable the longest. */
   List<Manager> mostStableFirst(List<Manager> members) {
     return members.stream()
         .filter(member -> !member.isLeader() && isReachable(member))

@@ -32,9 +32,10 @@ record GwBridgeNames(Set<String> names) {
   static GwBridgeNames of(List<NetworkedContainer> containers) {
     Set<String> names = new HashSet<>();
     for (NetworkedContainer container : containers) {
+      // its names in docker_gwbridge
       container.gatewayNames().forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
       String address =
-          container.addresses().get(NetworkEngine.MESH_NETWORK_ID); // also the gateway bridge
+          container.addresses().get(NetworkEngine.MESH_NETWORK_ID); // its docker_gwbridge address
       if (address != null && !container.gatewayNames().isEmpty()) {
         names.add(ReverseMap.fromAddress(InetAddress.ofLiteral(address)).toString(true));
       }

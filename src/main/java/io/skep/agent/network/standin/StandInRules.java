@@ -44,6 +44,7 @@ final class StandInRules {
     if (self == null || self.address().isEmpty()) {
       return;
     }
+    // An encrypted network is usable only if this node has a WireGuard (tunnel) key.
     NodeLayout layout =
         NodeLayout.find(state, network -> !network.isEncrypted() || !self.tunnelKey().isEmpty());
     Endpoints before = new Endpoints(applied);
@@ -67,6 +68,7 @@ final class StandInRules {
       }
     }
     var _ = Shell.run(containerScript.toString()); // Errors are ignored: containers may exit.
+    // Flushes the conntrack entries that lead to tasks and nodes which are gone.
     ConnectionTargets earlier = ConnectionTargets.NONE.next(before, saved.containers());
     earlier.next(after, saved.containers()).flushStale(earlier, namespaces, stale);
     applied = state;

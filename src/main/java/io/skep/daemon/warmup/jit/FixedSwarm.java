@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /** A stub swarm without nodes, for warming up the JIT compiler. It cannot be joined or left. */
 public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
-  /** Creates a swarm with a single manager, no agents and no external CA. */
+  /** Creates a single-manager swarm; task logs, the external CA and refusal records are stubs. */
   public static FixedSwarm of(
       LiveView view, Commands commands, EventLog log, SecretBox secretBox, IdSource ids) {
     return new FixedSwarm(

@@ -16,10 +16,7 @@ public final class WindowsOnlySettings {
 
   private WindowsOnlySettings() {}
 
-  /**
-   * Returns a warning per setting. These are not errors, because a stack for a mixed Linux and
-   * Windows swarm must still be able to deploy its Linux services.
-   */
+  /** Only warns, so that a stack for Linux and Windows can still deploy its Linux services. */
   public static List<String> warnings(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     mounts(spec, "npipe")

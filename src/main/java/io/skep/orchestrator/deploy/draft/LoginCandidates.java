@@ -24,7 +24,7 @@ public final class LoginCandidates {
   private final Draft draft;
   private final List<ServiceStep> undone;
 
-  /** If the draft is an undo, reads the deployment that it undoes from disk. */
+  /** If the draft (the plan) undoes an earlier deployment, reads that one's steps from disk. */
   public LoginCandidates(Draft draft, PlanningHistory history) {
     this.draft = draft;
     this.undone =
@@ -57,9 +57,9 @@ public final class LoginCandidates {
   }
 
   /**
-   * Returns the same-registry logins of the other services that the undone deployment changed. A
-   * service that was removed has missed all login renewals. It may use these, because the author of
-   * the undo deploys all those services.
+   * Returns the same-registry logins of the other services that the undone deployment changed. They
+   * are fallbacks for a removed service that the undo re-creates, whose own login may have expired.
+   * It may use them, because the author of the undo deploys all those services.
    */
   private List<Sealed> siblingLogins(String image) {
     return undone.stream()

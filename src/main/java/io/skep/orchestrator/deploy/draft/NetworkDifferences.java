@@ -16,8 +16,8 @@ final class NetworkDifferences {
   private NetworkDifferences() {}
 
   /**
-   * Returns the keys whose values differ. Addresses and VXLAN IDs count only if the file sets them,
-   * because an imported network has those that its old swarm chose.
+   * Returns the Compose keys whose values differ. Addresses, VXLAN IDs and default encryption count
+   * only if the file sets them, as Skep or an imported network's old swarm may have chosen them.
    */
   static List<String> between(NetworkSpec current, NetworkSpec declared) {
     Map<String, String> options = new HashMap<>(orEmpty(current.options()));
@@ -57,6 +57,7 @@ final class NetworkDifferences {
   }
 
   private static boolean matches(IpamPool pool, IpamPool declaredPool) {
+    // A declared pool without a gateway (null) matches any gateway.
     return pool.equals(declaredPool)
         || new IpamPool(pool.subnet(), pool.range(), null, pool.auxiliaryAddresses())
             .equals(declaredPool);
