@@ -2,9 +2,8 @@ package io.skep.access;
 
 import java.util.List;
 
-/** The permissions of a client. Whatever no rule allows is denied. */
+/** A client's permissions: rules that allow actions (a verb on objects). The rest is denied. */
 public record Rights(List<Rule> rules) {
-  /** The rights of an administrator. */
   public static final Rights ALL = new Rights(List.of(Rule.parse("*:*")));
 
   /** Whether a rule allows the action on every object that it may concern. */

@@ -10,8 +10,7 @@ import io.skep.state.Versioned;
 
 /**
  * An action that a {@link ControlLoop} (autoscaler or image tracker) returns for its caller to run.
- *
- * @param <Q> a request to an external system, such as a registry
+ * {@code Q} is the type of a request to an external system, such as a registry.
  */
 public sealed interface LoopStep<Q> {
   /** Send the request asynchronously. No two requests of a loop are equal. */

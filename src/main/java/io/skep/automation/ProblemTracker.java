@@ -49,7 +49,7 @@ final class ProblemTracker {
         : List.of();
   }
 
-  /** Raises a problem while the service's update is paused, and clears it afterwards. */
+  /** Raises a problem while an open (not completed) update is paused, and clears it afterwards. */
   <Q> List<LoopStep<Q>> reportPausedUpdate(Service latest) {
     if (latest.hasPausedUpdate() && !latest.hasNoOpenUpdate()) {
       return raise(PAUSED);

@@ -34,7 +34,7 @@ final class CertificateCheck {
               + ")");
     }
     requireServerAndClientAuth(leaf);
-    JoinTrust.requireValid(chain, trustedRoots);
+    JoinTrust.requireValid(chain, trustedRoots); // leads to a trusted root, and is valid now
   }
 
   private static void requireServerAndClientAuth(X509Certificate leaf) {

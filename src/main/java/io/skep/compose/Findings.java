@@ -45,6 +45,7 @@ final class Findings {
     return Set.copyOf(lines(harmless));
   }
 
+  /** Throws all errors, if any, and whether the file was read as a Compose or a stack file. */
   void throwIfRefused(@Nullable StackInterpretation interpretation) {
     if (!errors.isEmpty()) {
       throw new ComposeRefused(lines(errors.values()), interpretation);

@@ -68,6 +68,7 @@ final class SilentNodeProber implements AutoCloseable {
         && hasOverlayTasks(view, node);
   }
 
+  /** Whether the node is up, supports probes, and runs a task that has an overlay address. */
   private static boolean hasOverlayTasks(SwarmView view, NodeId node) {
     return view.node(node)
             .filter(it -> it.value().release().supports(Feature.TASK_PROBES))

@@ -42,8 +42,8 @@ public final class RecentEvents {
   }
 
   /**
-   * Clears the cache if any of these events from the store has had its payload removed. Otherwise a
-   * reader could get later events of the same entity from the cache, still with their payloads.
+   * Clears the cache if retention has emptied (removed the payload of) any of these stored events.
+   * Otherwise a reader could get the entity's later events from the cache, still with payloads.
    */
   public synchronized void clearIfAnyEmptied(List<StoredEvent> stored) {
     if (stored.stream().anyMatch(StoredEvent::isEmptied)) {

@@ -5,12 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Migration warnings and refusals for slots whose data may not be on the planned host. */
+/**
+ * Warnings and refusals, in a migration from Docker Swarm, for slots (replicas) whose data may not
+ * be on the planned host. A service label can name each slot's host; past hosts are newest first.
+ */
 record DataPlacementCheck(List<String> warnings, List<String> refusals) {
   /** Checks the services that the steps create. */
   static DataPlacementCheck of(
       Inventory source, ImportScope.WholeSwarm scope, List<ImportStep> steps) {
     DataPlacementCheck check = new DataPlacementCheck(new ArrayList<>(), new ArrayList<>());
+    // Only the source swarm matters here, so it also stands in for the target.
     ServiceImport services = new ImportPlan(source, source, Set.of(), scope).services();
     for (ImportStep step : steps) {
       Inventory.Service service = source.services().get(step.name());

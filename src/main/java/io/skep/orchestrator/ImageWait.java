@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * the nodes have the image. Canaries need not wait, because they start beside the old tasks.
  */
 public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateStatus status) {
-  /** Empty unless an update of the service is waiting for its image. */
+  /** Empty unless an open (begun, not completed) update of the service waits for its image. */
   public static Optional<ImageWait> of(SwarmView view, ServiceId id) {
     Service service = view.service(id).map(Versioned::value).orElse(null);
     UpdateStatus status = service == null ? null : service.updateStatus();
@@ -92,7 +92,7 @@ public record ImageWait(SwarmView view, ServiceId id, PinnedImage image, UpdateS
         new UpdateTransitions(
                 service,
                 status,
-                config == null ? UpdateConfig.of(0) : config,
+                config == null ? UpdateConfig.of(0) : config, // Swarm's defaults, no monitor time
                 new UpdateTimeout(service))
             .failureCommand(UpdateStatus.MISSING_IMAGE + reason),
         versionedService().index());

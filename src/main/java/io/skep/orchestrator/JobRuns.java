@@ -28,15 +28,15 @@ public final class JobRuns {
         .anyMatch(task -> !job.hasStopped(task))) {
       return true;
     }
-    var _ = ServicePlanner.planAllSlots(job);
+    var _ = ServicePlanner.planAllSlots(job); // a dry run, which only fills job.plan()
     Plan plan = job.plan().build();
     return plan.wakeAt() != null || plan.commands().stream().anyMatch(PlannedCommand::creates);
   }
 
   /**
    * Whether the task belongs to an earlier run that a user's run has since superseded. A client
-   * that waits for its run must not see such tasks, but must still see its own after the schedule
-   * has started later runs.
+   * that waits for its run must not see such tasks, but must still see the tasks of its own run
+   * after the schedule has started later runs.
    */
   public static boolean isSuperseded(Service service, Task task) {
     Automatic lastAutomatic = service.automation().automatic();

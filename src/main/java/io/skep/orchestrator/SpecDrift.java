@@ -45,6 +45,8 @@ public final class SpecDrift {
     if (task.revision() == service.revision()) {
       return false;
     }
+    // Causes outside the template: a rebalance has marked the task's slot (replica) to move, a
+    // rollback sends it back to its data on another node, or its socket access or ports differ.
     if (task.revision() < RebalanceLabel.requestedAtRevision(service.spec(), task.slot())
         || view.shared().homes().mustReturnToData(task)
         || !DockerSocketLabels.of(service.spec())
@@ -63,8 +65,8 @@ public final class SpecDrift {
   }
 
   /**
-   * Whether the canary task must not be listed as up to date. With a running canary in every slot,
-   * the Docker CLI would wrongly report that the update has converged.
+   * Whether a canary (a trial task of an update) must not be listed as up to date. With a running
+   * canary for every replica, the Docker CLI would wrongly report that the update has converged.
    */
   public static boolean isHiddenCanary(Service service, Task task) {
     return service.isCanary(task.revision())

@@ -46,10 +46,7 @@ public interface AgentMessage {
    */
   record Networks(NetworkUpdate update) implements AgentMessage {}
 
-  /**
-   * A request, answered by a {@link DispatcherMessage.Answer} with the same id. The agent need not
-   * be registered.
-   */
+  /** A request, even to an unregistered agent. Its answer must have the same id. */
   record Ask(long id, AgentQuestion question, ActorRef<? super DispatcherMessage.Answer> replyTo)
       implements AgentMessage {}
 

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * Tries the managers in turn until one succeeds. Only the leader can renew certificates. Any
- * manager can return the policy (a certificate's due role and issuer), but each such request starts
- * with a different one, because a manager that was removed would not know of newer changes.
+ * manager can return the policy (the role and issuer that a certificate should have), but each such
+ * request starts with a different manager, because a removed one would miss newer changes.
  */
 public final class ManagerRenewalClient implements RenewalClient {
   private final ControlClient client;
@@ -30,6 +30,7 @@ public final class ManagerRenewalClient implements RenewalClient {
         0, manager -> client.post(manager, JoinRoutes.RENEW_PATH, request, RenewalResponse.class));
   }
 
+  /** The policy also lists the nodes that were removed after the given log index. */
   @Override
   public CompletionStage<CertificatePolicy> policy(long knownIndex) {
     String path = JoinRoutes.POLICY_PATH + "?" + JoinRoutes.KNOWN_INDEX_PARAM + "=" + knownIndex;

@@ -14,9 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the containers that depend on given local networks, or share a namespace with given
- * containers (the owners). Each such dependency is a {@link Link}, unrelated to {@code --link}.
- *
- * @param containers the response of {@code /containers/json?all=1}
+ * containers (the owners). Each dependency is a {@link Link}, unrelated to {@code --link}. {@code
+ * containers} is the response of {@code /containers/json?all=1}.
  */
 record DependentsReader(EngineApi api, List<JsonNode> containers) {
   private static final String CONTAINER_MODE_PREFIX = "container:";

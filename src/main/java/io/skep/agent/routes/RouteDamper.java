@@ -26,6 +26,7 @@ final class RouteDamper {
 
   private record Seen(HostRoute route, Prefix prefix, Duration at) {}
 
+  /** Engine subnets first, then those in which the host has an address, IPv4, and larger ones. */
   private static final Comparator<Seen> BY_IMPORTANCE =
       Comparator.comparing((Seen each) -> !each.route().belongsToEngine())
           .thenComparing(each -> !each.route().onLink())

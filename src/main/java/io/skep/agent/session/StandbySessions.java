@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * handshakes. Not thread-safe.
  */
 final class StandbySessions {
-  /** Managers by attempt number, which is negative, unlike those of the session with the leader. */
+  /** Managers by attempt number. It is negative, to differ from attempts to reach the leader. */
   private final Map<Long, String> connecting = new HashMap<>();
 
   private final Map<String, ActorRef<DispatcherMessage>> open = new HashMap<>();

@@ -7,12 +7,9 @@ import io.skep.protocol.TaskReport;
 import java.util.List;
 
 /**
- * A task in the agent's local store.
- *
- * @param status the last status that the agent observed
- * @param unreported reports that the managers may not have stored yet
- * @param authLeftOut whether the task came with registry credentials, secrets or configs, which are
- *     never written to the store
+ * A task in the agent's local store, with the last status that the agent observed, and the reports
+ * that the managers may not have stored yet. {@code authLeftOut} means that the task came with
+ * registry credentials, secrets or configs, which are never written to the store.
  */
 public record StoredTask(
     AssignedTask task, TaskStatus status, List<TaskReport> unreported, boolean authLeftOut) {
@@ -28,7 +25,7 @@ public record StoredTask(
   public StoredTask withoutSecrets() {
     boolean hadSecrets =
         authLeftOut || task.registryAuth() != null || !task.dependencies().payloads().isEmpty();
-    TaskDependencies dependencies = task.surroundings(); // Null if none were sent.
+    TaskDependencies dependencies = task.surroundings(); // Nullable, unlike dependencies().
     AssignedTask stripped =
         task.withRegistryAuth(null)
             .withDependencies(dependencies == null ? null : dependencies.withoutPayloads());

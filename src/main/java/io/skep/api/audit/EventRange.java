@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The events that the parameters {@code since} and {@code until} select; both are inclusive. */
+/** The events from {@code since} to {@code until}, inclusive. Each is a log index or a time. */
 record EventRange(Optional<When> since, Optional<When> until) implements Predicate<LoggedEvent> {
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
@@ -50,7 +50,7 @@ record EventRange(Optional<When> since, Optional<When> until) implements Predica
         switch (since.orElse(null)) {
           case null -> false;
           case When.Event(long index) -> event.index() < index;
-          case When.Time bound -> time.isBefore(bound.first());
+          case When.Time bound -> time.isBefore(bound.first()); // a time may span a whole day
         };
     boolean isLate =
         switch (until.orElse(null)) {

@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * Adds Compose's labels to a stack's networks in responses to Docker Compose. Without the labels,
- * Compose 2 refuses to run a one-off container, and Compose 5 warns.
+ * Compose 2 refuses to run a one-off container, and Compose 5 warns. Whether Compose sees stacks at
+ * all depends on the defaults version: the Skep release whose default behavior the swarm uses.
  */
 public record ProjectNetworks(SwarmLifecycle lifecycle) {
   public Handler wrap(String method, Handler handler) {

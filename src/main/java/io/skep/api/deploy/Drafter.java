@@ -34,7 +34,7 @@ public final class Drafter implements ApiRequest.Attachment {
     this.drafting = drafting;
   }
 
-  /** Empty unless the request has a valid Compose model. */
+  /** The choice of each service's image; empty unless the request has a valid Compose model. */
   public Optional<StackImages> images() {
     return Optional.ofNullable(images);
   }

@@ -13,10 +13,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The wire format of the {@code docker events} stream.
- *
- * @param stripsLegacyFields whether to remove the fields that API 1.52 dropped from the engine's
- *     events, because the engine is too old to do so itself
+ * The wire format of the {@code docker events} stream. {@code stripsLegacyFields} removes the
+ * fields that API 1.52 dropped, for an engine that is too old to do so itself.
  */
 record EventFormat(String contentType, boolean stripsLegacyFields) {
 

@@ -16,7 +16,11 @@ import io.skep.protocol.secret.SecretDrivers;
 import io.skep.state.LiveView;
 import java.util.Optional;
 
-/** The parts of the daemon that serve the API while this node is a manager. */
+/**
+ * The parts of the daemon that serve the API while this node is a manager. {@code refusals} audits
+ * refused commands, {@code agents} queries nodes, {@code loginCheck} tests registry credentials,
+ * and {@code progress} tracks transfers of images and volumes between nodes.
+ */
 public record ActiveSwarm(
     LiveView view,
     Commands commands,

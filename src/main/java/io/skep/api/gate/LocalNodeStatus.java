@@ -5,11 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of this Skep daemon as a node of a swarm.
- *
- * @param node the node's id; empty outside a swarm and while the swarm is locked
- * @param address the advertised address; empty outside a swarm
- * @param error what is wrong; empty if nothing is
+ * The status of this Skep daemon as a node. The ID and the advertised address are empty outside a
+ * swarm, the ID also while the swarm is locked. The error is empty if nothing is wrong.
  */
 public record LocalNodeStatus(
     Optional<NodeId> node, String address, String error, List<Manager> managers) {

@@ -26,7 +26,7 @@ public interface MetricsSource {
     return Optional.empty();
   }
 
-  /** Whether {@code skep_nodes} has a series for each state, or one for all as in 0.1.0. */
+  /** Whether {@code skep_nodes} has a series per node state, or only one as in Skep 0.1.0. */
   default boolean countsNodesByState() {
     return true;
   }

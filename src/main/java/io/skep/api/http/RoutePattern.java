@@ -25,7 +25,6 @@ public record RoutePattern(List<String> segments) {
     return new RoutePattern(List.of(path.substring(1).split("/", -1)));
   }
 
-  /** The values of the named parts if the path matches; else empty. */
   public Optional<Map<String, String>> match(List<String> path) {
     String first = segments.getFirst();
     if (path.isEmpty() || (!first.startsWith("{") && !first.equals(path.getFirst()))) {

@@ -54,7 +54,7 @@ public final class ErrorResponses {
 
   /** The error response that Swarm's managers, or the engine in front of them, would send. */
   public static ApiException of(Rejection rejection) {
-    // false if the engine would refuse the spec itself
+    // False for errors that dockerd reports itself, before it asks a manager.
     boolean byManager = !(rejection instanceof SpecFault fault) || fault.byManager();
     boolean withoutGrpcPrefix = !byManager || rejection.code() == Rejection.Code.UNAVAILABLE;
     return new ApiException(

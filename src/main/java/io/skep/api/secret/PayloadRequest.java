@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A secret or config as sent by a client, with its payload in base64. */
+/** A client's secret or config, with base64 data. {@code LogDriver} is any name with options. */
 @DockerJson
 record PayloadRequest(
     @Nullable String name,

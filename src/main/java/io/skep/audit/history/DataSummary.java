@@ -5,7 +5,7 @@ import io.skep.model.spec.BackupLabels;
 import io.skep.model.spec.DataPolicy;
 import java.util.stream.Collectors;
 
-/** Summarizes, for users, the events about the data in the local volumes of service replicas. */
+/** Summarizes, for users, events about the data in local volumes of slots (service replicas). */
 final class DataSummary {
   private DataSummary() {}
 
@@ -22,6 +22,7 @@ final class DataSummary {
           new EventSummary(
               actor, "service " + service, "", "may start slot " + slot + " without its data");
       case DataEvent.SlotsReturned it
+          // The slots switch to other copies of their volumes: restored backups, or older copies.
           when it.volumes().stream()
               .allMatch(each -> BackupLabels.isRestored(each.copy(), each.volume())) ->
           new EventSummary(
@@ -54,7 +55,7 @@ final class DataSummary {
     return switch (event) {
       case DataEvent.VolumeSeen it when it.replaced() ->
           "was replaced by another volume of its name, which " + it.state().describe("");
-      case DataEvent.VolumeSeen it -> it.state().describe("");
+      case DataEvent.VolumeSeen it -> it.state().describe(""); // "": not moved to any host
       case DataEvent.VolumeLost it -> it.state().describe(it.movedTo());
       case DataEvent.VolumeGivenUp it -> // asked: by an operator
           "starts empty, " + (it.asked() ? "as asked" : "by the policy " + DataPolicy.LABEL);

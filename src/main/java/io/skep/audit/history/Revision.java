@@ -51,7 +51,7 @@ public record Revision(
       return SpecDiff.image(EventJson.toTree(spec));
     }
     List<Difference> differences = differ.between(before.spec(), spec);
-    return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion()
+    return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion() // a job
         ? "the job runs again"
         : Difference.summary(differences);
   }

@@ -9,6 +9,7 @@ public interface StoredEvents {
   /** Returns at most {@code limit} events after an index, in order. */
   List<StoredEvent> readAfter(long index, int limit);
 
+  /** Returns the events of one entity, such as a service, by its Pekko persistence ID. */
   EntityEvents eventsOf(String persistenceId);
 
   /** Returns the index of the last event that is in the archive; 0 if none is. */
@@ -16,7 +17,7 @@ public interface StoredEvents {
     return 0;
   }
 
-  /** Streams lazily backwards between two inclusive indexes. Skips archived events. */
+  /** Streams lazily backwards in batches, between inclusive indexes. Skips archived events. */
   default Stream<StoredEvent> backFrom(long highest, long lowest) {
     return NumberRanges.downwards(highest, Math.max(lastArchivedIndex() + 1, lowest))
         .flatMap(

@@ -20,7 +20,7 @@ public record OutputSettings(boolean enabled, Duration maxAge) {
 
   /** Returns why a service's output is not stored; empty if it is. */
   Optional<String> disabledReason(SwarmView view, ServiceId service) {
-    if (!view.supports(Feature.LAST_OUTPUT)) {
+    if (!view.supports(Feature.LAST_OUTPUT)) { // false until all managers are upgraded
       return Optional.of("no output is kept until you run 'skep upgrade finish'");
     }
     if (!enabled) {

@@ -12,11 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that revert the changes of some events. Other changes made since are kept.
- *
- * @param steps in execution order
- * @param conflicts messages about changes that cannot be reverted
- * @param notes messages about changes that need no step
+ * The steps, in execution order, that revert the changes of some events and keep later changes.
+ * Conflicts describe changes that cannot be reverted; notes describe those that need no step.
  */
 public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> notes) {
 

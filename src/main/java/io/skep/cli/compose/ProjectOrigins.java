@@ -20,10 +20,11 @@ final class ProjectOrigins {
 
   private ProjectOrigins() {}
 
-  /** The name comes from COMPOSE_PROJECT_NAME, else from the files, else from their directory. */
+  /** Takes the name from COMPOSE_PROJECT_NAME, else from the files, else from their directory. */
   static void addTo(ObjectNode model, ComposeSources sources, UnaryOperator<String> variable) {
     String fromEnvironment = variable.apply("COMPOSE_PROJECT_NAME");
     String declared = expandVariables(sources.scan().declaredName(), variable);
+    // The sources are copies in a mirror directory, so map its path back to the user's.
     String directory = sources.withOriginalPaths(sources.directory().toString());
     String name =
         !fromEnvironment.isEmpty()

@@ -51,7 +51,6 @@ record Progress(PrintWriter out) {
     }
   }
 
-  /** Like {@link #await}, but fails at the timeout. */
   void awaitOrFail(Duration timeout, Supplier<? extends Collection<String>> pending) {
     Optional<String> remaining = await(timeout, pending);
     if (remaining.isPresent()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code skep rebalance}: moves tasks to nodes that have fewer. In scripts, it does not ask. */
+/** {@code skep rebalance}: evens out tasks over nodes. A script acts without confirmation. */
 @Command(
     name = "rebalance",
     description = "Move tasks to nodes that have fewer, using each service's update settings.")
@@ -65,6 +65,6 @@ public final class RebalanceCommand implements Runnable {
     result
         .path("skipped")
         .forEachEntry((name, why) -> out.println(name + " stays: " + why.asText()));
-    ApprovalNote.print(out, result);
+    ApprovalNote.print(out, result); // if a second person must approve the change
   }
 }

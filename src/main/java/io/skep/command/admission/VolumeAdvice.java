@@ -69,7 +69,7 @@ public final class VolumeAdvice {
                   usable.size(), replicas, mount.source(), usable.getFirst().mode().sharing()));
     }
     return usable.stream()
-        // The CSI driver keeps failing to create the volume.
+        // Not created yet, and a driver call for the volume itself (no node) is failing.
         .filter(volume -> volume.info() == null && volume.faultOn(null).isPresent())
         .findFirst()
         .flatMap(

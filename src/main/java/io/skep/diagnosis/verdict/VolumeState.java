@@ -29,6 +29,7 @@ public enum VolumeState {
     if (volume.info() == null) {
       return CREATING;
     }
+    // Only the attachments of nodes that may still access the data count.
     return volume.attachmentsWithAccess().isEmpty() ? UNUSED : ATTACHED;
   }
 

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A join token with limited lifetime and uses, in addition to the swarm's worker and manager
- * tokens. Only the SHA-256 of the token is stored, in hex, as {@code fingerprint}.
- *
- * @param role {@code manager} or {@code worker}
- * @param uses how many machines it admits in total
+ * A join token with limited lifetime and uses, in addition to the swarm's two regular tokens. It
+ * admits {@code uses} machines in total as {@code role}: manager or worker. Only the SHA-256 of the
+ * token is stored, in hex, as {@code fingerprint}.
  */
 public record JoinPass(
     String id,
@@ -26,7 +24,6 @@ public record JoinPass(
     usedBy = Objects.requireNonNull(Immutable.list(usedBy));
   }
 
-  /** Whether the token is neither expired nor used up. */
   public boolean isUsable(Instant now) {
     return now.isBefore(expiresAt) && usedBy.size() < uses;
   }

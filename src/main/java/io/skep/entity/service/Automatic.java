@@ -44,6 +44,7 @@ public record Automatic(
   public boolean allowsUpdateFrom(long clientRevision) {
     return clientRevision < revision
         && switch (kind) {
+          // Only scheduled runs, or a single scaling, may lie between.
           case RUN -> clientRevision >= since - 1;
           case SCALING -> clientRevision == revision - 1;
           case IMAGE, REBALANCE -> false;

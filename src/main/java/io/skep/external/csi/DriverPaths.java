@@ -3,12 +3,9 @@ package io.skep.external.csi;
 import java.nio.file.Path;
 
 /**
- * The socket of a CSI volume driver, and the directories in which it mounts volumes.
- *
- * @param stagingDir the staging directory, as the driver sees it
- * @param publishDir the publish directory, as the driver sees it
- * @param hostPublishDir the publish directory, as the Docker Engine sees it
- * @param usesHostPaths whether the driver uses the host's directories, which Skep must then create
+ * The socket of a CSI volume driver, and the directories in which it mounts volumes, as the driver
+ * sees them. {@code hostPublishDir} is the publish directory as the Docker Engine sees it. If the
+ * driver uses the host's own paths, Skep must create the directories.
  */
 public record DriverPaths(
     String name,

@@ -13,11 +13,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The credentials for a registry. Missing fields are empty strings.
- *
- * @param identityToken a refresh token, which is exchanged for an access token
- * @param registryToken a bearer token, which is sent to the registry as it is
- * @param server the registry that the credentials are for, according to the client
+ * The credentials for the registry that the client names as {@code server}. The identity token is a
+ * refresh token, which is exchanged for an access token; the registry token is a bearer token,
+ * which is sent as it is. Missing fields are empty strings.
  */
 public record Login(
     String username, String password, String identityToken, String registryToken, String server) {
@@ -66,7 +64,6 @@ public record Login(
     return DOCKER_HUB_HOST.matcher(name).matches() ? "" : name;
   }
 
-  /** Returns the value of {@code Authorization} for basic authentication. */
   public Optional<String> basicAuthHeader() {
     return username.isEmpty() || password.isEmpty()
         ? Optional.empty()

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 record KeyspaceScans(CqlSession session, String keyspace) {
   private static final int PAGE_SIZE = 200;
 
-  /** The page size for events if negative buckets of the log hold hints of {@link LargeRows}. */
+  /** The page size if there are large events, whose sizes the log notes in negative buckets. */
   private static final int SMALL_PAGE_SIZE = 16;
 
   /** The first index of the log's last partition (bucket), even if earlier ones are missing. */

@@ -60,11 +60,11 @@ final class RowFile {
     var out = EncryptedBlob.versionedOutput(bytes, FORMAT_VERSION);
     out.writeLong(row.index());
     out.writeLong(row.term());
-    out.writeInt(row.remainingInWrite());
+    out.writeInt(row.remainingInWrite()); // how many events of the same atomic write follow
     out.writeLong(row.writtenAt());
     out.writeUTF(row.persistenceId());
     out.writeLong(row.sequenceNr());
-    out.writeUTF(row.writer());
+    out.writeUTF(row.writer()); // Pekko's ID for the persistent actor's instance
     out.writeUTF(row.adapterManifest());
     row.payload().writeTo(out);
     return bytes.toByteArray();

@@ -25,7 +25,7 @@ final class JournalThreads implements AutoCloseable {
     return main;
   }
 
-  ExecutorService checkpoints() {
+  ExecutorService checkpoints() { // writes Raft snapshots
     return checkpoints;
   }
 

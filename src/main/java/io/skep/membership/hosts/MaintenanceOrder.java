@@ -39,6 +39,7 @@ public final class MaintenanceOrder {
     List<String> unreachable =
         managers.stream().filter(node -> !node.isUp()).map(ListedNode::name).toList();
     boolean keepsQuorum = managers.size() - unreachable.size() > (managers.size() + 1) / 2;
+    // Stopping a node that is not a reachable manager cannot cost the quorum.
     return !next.isReachable() || unreachable.isEmpty() || keepsQuorum
         ? Optional.empty()
         : Optional.of(

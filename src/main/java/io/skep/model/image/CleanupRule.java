@@ -7,10 +7,8 @@ import java.util.Set;
 
 /**
  * Chooses which images to remove from a full disk, least recently used first. Picks one at a time
- * instead of adding up sizes, because images share layers.
- *
- * @param highPercent a cleanup starts above this disk usage, or when a new image does not fit
- * @param lowPercent a cleanup ends below this disk usage
+ * instead of adding up sizes, because images share layers. A cleanup starts when disk usage exceeds
+ * {@code highPercent} or a new image does not fit, and ends below {@code lowPercent}.
  */
 public record CleanupRule(int highPercent, int lowPercent) {
   /** The maximum number of images per service that a node can be configured to keep. */

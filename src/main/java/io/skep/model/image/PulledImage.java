@@ -45,7 +45,7 @@ public record PulledImage(
       return true; // Has only Skep's own tags: from another node, or a build that lost its tag.
     }
     if (image.digests().isEmpty()) {
-      // A pull leaves a digest and a load does not, but containerd drops it when the tag moves.
+      // A pull leaves a digest, a load does not; but containerd drops the digest if the tag moves.
       return image.tags().isEmpty() && references.stream().noneMatch(name -> name.contains("@"));
     }
     List<String> repositories = references.stream().map(PulledImage::repository).toList();

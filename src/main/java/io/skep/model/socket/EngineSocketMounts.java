@@ -21,10 +21,8 @@ public final class EngineSocketMounts {
   }
 
   /**
-   * Whether a container mounts the engine's socket without having opted in by label. Tasks do not
-   * count, because their service decides which socket they get.
-   *
-   * @param mountSources as the engine itself lists them
+   * Whether a container mounts the engine's socket without having opted in by label, given the
+   * mount sources as the engine lists them. Tasks never count: their service chooses the socket.
    */
   public static boolean mountsEngineSocket(
       Map<String, String> labels, Collection<String> mountSources, Collection<String> enginePaths) {

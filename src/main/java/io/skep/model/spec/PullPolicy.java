@@ -25,7 +25,6 @@ public enum PullPolicy {
     return labelValue;
   }
 
-  /** Returns the policy that a task's label sets, if any. */
   public static Optional<PullPolicy> of(@Nullable TaskSpec task) {
     String value = ContainerOption.of(task).get(ContainerOption.PULL);
     return Stream.of(values()).filter(each -> each.labelValue.equals(value)).findFirst();

@@ -42,8 +42,8 @@ public final class RestartLabel {
 
   /**
    * Returns {@code next}, without the label if it changes the task template beyond a restart, so
-   * that its tasks pull their image again. A service whose pull policy is not "always" keeps the
-   * label, which it needs to find its image.
+   * that its tasks pull their image again. The label stays if the pull policy is not "always",
+   * because nodes need the label to reuse the image from before the restart.
    */
   public static ServiceSpec dropIfOutdated(ServiceSpec current, ServiceSpec next) {
     TaskSpec currentTask = current.taskTemplate();

@@ -9,18 +9,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a CSI driver reported about a volume that it created.
- *
- * @param volumeId the driver's ID for the volume
- * @param accessibleTopology where the volume is accessible; empty if all nodes can reach it
- */
+/** What a CSI driver reported about a volume that it created, including its ID for it. */
 @DockerJson
 public record VolumeInfo(
     @OmitZero long capacityBytes,
     Map<String, String> volumeContext,
     @JsonProperty("VolumeID") String volumeId,
-    List<Topology> accessibleTopology) {
+    List<Topology> accessibleTopology) { // empty if all nodes can reach the volume
 
   public VolumeInfo {
     volumeContext = Immutable.sortedOrEmpty(volumeContext);

@@ -37,7 +37,7 @@ public final class VolumeSpecs {
         .or(() -> checkAvailability(cluster.availability()))
         .or(() -> checkCapacity(cluster.capacityRange()))
         .or(() -> checkSecrets(cluster.secrets()))
-        .or(() -> DetachPolicy.check(spec.labels()));
+        .or(() -> DetachPolicy.check(spec.labels())); // the io.skep.volume labels
   }
 
   public static Optional<SpecFault> checkAvailability(String value) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Orders the removal of a Compose file's services as {@code docker compose down} does: each is
  * removed after the tasks of its dependents have ended, as they may write to it while they stop.
  */
-record RemovalOrder(Rollout rollout) {
+record RemovalOrder(Rollout rollout) { // the running deployment
   private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
 
   /** How long to wait for a task beyond its grace period before assuming that its node is stuck. */
@@ -42,7 +42,7 @@ record RemovalOrder(Rollout rollout) {
                     Readiness.State.STARTING, "its tasks stop", rollout.causeIndex(), deadline));
   }
 
-  /** Whether {@code dependent} goes first. A removal step depends on those of its dependents. */
+  /** Whether {@code dependent} is removed first. Removal steps have their dependencies reversed. */
   private static boolean precedes(ServiceStep dependent, ServiceStep dependency) {
     return dependent.action() == ServiceStep.Action.REMOVE
         && dependency.action() == ServiceStep.Action.REMOVE

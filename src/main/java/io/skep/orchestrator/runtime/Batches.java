@@ -52,6 +52,7 @@ public final class Batches {
       all =
           all.thenCompose(
               results -> {
+                // Fewer results than the offset means that an earlier batch was skipped.
                 if (results.size() < offset || (offset > 0 && !shouldContinue.getAsBoolean())) {
                   return CompletableFuture.completedFuture(results);
                 }

@@ -15,7 +15,7 @@ final class HalfClosedTimeout {
   private static final String DEFAULT_SECONDS = "60";
   private static final String EXTENDED_SECONDS = "432000";
 
-  /** For the routing mesh's connections, because Skep must not change the host's sysctl. */
+  /** A policy named "patient" for the routing mesh, as Skep must not change the host's sysctl. */
   private static final String POLICY =
       "ct timeout patient { protocol tcp; l3proto ip; policy = { close_wait: %s }; }\n"
           .formatted(EXTENDED_SECONDS);

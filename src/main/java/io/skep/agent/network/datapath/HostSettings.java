@@ -9,7 +9,10 @@ import io.skep.agent.netlink.Netlink;
 import io.skep.agent.netlink.NetlinkRequest;
 import java.io.IOException;
 
-/** Configures the host's own devices and sysctls for the routing mesh and the name server. */
+/**
+ * Configures the host's own devices and sysctls for the routing mesh and the name server. {@link
+ * Repairs} applies each change and collects errors; {@code repair} also logs what was wrong.
+ */
 final class HostSettings {
   private static final Address NAME_SERVER = Address.of(OverlayNames.NAME_SERVER);
 
@@ -36,7 +39,7 @@ final class HostSettings {
     }
   }
 
-  /** Lets a task reach its own published port, for which packets leave by the port they came in. */
+  /** Lets a task reach its own published port: packets may leave by the veth they came in by. */
   private static void enableHairpin(Netlink kernel, Link port) {
     try {
       if (!port.hairpin()) {
@@ -47,7 +50,6 @@ final class HostSettings {
     }
   }
 
-  /** Adds the name server's address to the loopback device, or removes it. */
   static void setNameServerAddress(Netlink kernel, Repairs repairs, boolean needed)
       throws IOException {
     Link loopback = Links.read(kernel).named("lo").orElseThrow();

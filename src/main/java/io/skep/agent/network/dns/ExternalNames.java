@@ -26,7 +26,7 @@ public final class ExternalNames {
   /**
    * Forwards a query to the host's name servers. A container with its own servers gets SERVFAIL, so
    * that the engine tries those next, from inside the container. In networks created by Skep 0.2.0
-   * (whose resolver is {@code NAME_SERVER}) the engine does not know them, so they are queried
+   * (resolver {@code NAME_SERVER}) the engine does not know those servers, so they are queried
    * here.
    */
   static byte[] answer(

@@ -4,12 +4,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * A test connection that a host's firewalls must let pass.
- *
- * @param protocol {@code tcp} or {@code udp}
- * @param from the client; its port is chosen for each attempt
- * @param to the destination that the client sends to
- * @param dnatTarget the destination after DNAT; differs from {@code to} for published ports
+ * A TCP or UDP test connection that a host's firewalls must let pass. The client's port is chosen
+ * for each attempt. {@code dnatTarget} is {@code to} after DNAT; they differ for published ports.
  */
 record FirewallProbe(
     TrafficKind kind, String protocol, Endpoint from, Endpoint to, Endpoint dnatTarget) {

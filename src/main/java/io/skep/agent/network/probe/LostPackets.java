@@ -16,11 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The packet loss that the leader's periodic probes last found on the paths from this node.
- *
- * @param found the node conditions that describe the loss and its remedy
- * @param silent the IDs of the nodes that answered no probe
- * @param atNanos the time of the probes, by {@link System#nanoTime}
+ * The packet loss that the leader's periodic probes last found on the paths from this node: the
+ * node conditions that describe the loss and its remedy, the IDs of the silent nodes, which
+ * answered no probe, and the time of the probes by {@link System#nanoTime}.
  */
 record LostPackets(List<NodeCondition> found, Set<String> silent, long atNanos) {
   static final LostPackets NONE = new LostPackets(List.of(), Set.of(), 0);
@@ -47,7 +45,7 @@ record LostPackets(List<NodeCondition> found, Set<String> silent, long atNanos) 
         if (isValid(nowNanos) && silent.contains(node.id())) {
           blocked.add(node);
         }
-        // The size of the largest packet that arrived.
+        // largest() is the size of the largest packet that arrived.
       } else if (path != null && path.largest() > 0 && path.largest() < probes.mtu()) {
         lowMtu.add(node);
         minPathMtu = Math.min(minPathMtu, path.largest());

@@ -12,10 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The sockets for probes between nodes. All are opened together, because they belong to the network
- * namespace of the thread that opens them.
- *
- * @param clients a socket for one TCP transfer to each node, by node number
+ * The sockets for probes between nodes; {@code clients} has one TCP socket for each node number.
+ * All are opened together, because they belong to the network namespace of the opening thread.
  */
 record ProbeSockets(
     DatagramChannel datagrams, ServerSocketChannel server, Map<Integer, SocketChannel> clients)

@@ -48,8 +48,8 @@ public record StandInState(
         self,
         new NetworkUpdate(
             state.version(),
-            true, // complete
-            false,
+            true, // complete: replaces all earlier updates
+            false, // no more parts follow
             state.port(),
             List.copyOf(state.nodes().values()),
             List.copyOf(state.networks().values()),
@@ -86,6 +86,6 @@ public record StandInState(
 
   static void delete() throws IOException {
     Files.deleteIfExists(FILE);
-    Files.deleteIfExists(WatchedTasks.FILE);
+    Files.deleteIfExists(WatchedTasks.FILE); // the stand-in's list of task processes
   }
 }

@@ -30,10 +30,8 @@ final class ChangedContainers {
   }
 
   /**
-   * Returns the containers whose changes should be reported now.
-   *
-   * @param known this node's standalone containers as the managers know them
-   * @param current the containers on the engine, by each name under which managers may know them
+   * Returns the changed containers to report now. {@code known} is what the managers know; {@code
+   * current} has the engine's containers, by each name under which managers may know them.
    */
   Map<TaskEndpoint, ListedContainer> findChanged(
       List<TaskEndpoint> known, Map<String, ListedContainer> current, long nowNanos) {
@@ -45,6 +43,7 @@ final class ChangedContainers {
       if (actual == null) {
         continue;
       }
+      // The managers list a container's short ID among its DNS aliases.
       boolean idIsKnown = expected.aliases().contains(TaskEndpoint.shortId(actual.id()));
       if (!idIsKnown
           || expected.ready() != actual.running()

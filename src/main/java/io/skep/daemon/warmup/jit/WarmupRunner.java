@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link LeaderWarmup} of the JIT compiler once on a follower. A leader needs none. */
+/** Runs {@link LeaderWarmup} once on a follower, so that the JIT compiles the leader's code. */
 public final class WarmupRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmupRunner.class);
 
@@ -54,12 +54,12 @@ public final class WarmupRunner implements AutoCloseable {
   private void warmUp() {
     try {
       Optional<SwarmManager> follower = Optional.empty();
-      // Require two good polls in a row, because the first can fall into the end of a join.
+      // Require two ready polls in a row, because the first may occur while a join is ending.
       for (int readyPolls = 0; readyPolls < 2; ) {
         Thread.sleep(POLL_INTERVAL);
         follower = manager.get();
         if (follower.filter(self -> self.system().isActiveLeader()).isPresent()) {
-          return;
+          return; // A leader needs no warm-up.
         }
         boolean isReady =
             follower

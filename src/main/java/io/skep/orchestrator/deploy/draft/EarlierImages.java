@@ -17,12 +17,12 @@ public record EarlierImages(Draft draft) {
     return draft.changes().services().stream()
         .flatMap(
             step ->
-                Optional.ofNullable(step.to()).stream()
+                Optional.ofNullable(step.to()).stream() // the service's target version
                     .map(ServiceStep.Version::spec)
                     .filter(spec -> spec.replicas().orElse(1L) > 0)
                     .filter(
                         spec ->
-                            draft.spec().undoes() != null
+                            draft.spec().undoes() != null // an undo
                                 || DeclaredSpec.imageInFile(spec).equals(spec.image()))
                     .flatMap(spec -> PinnedImage.of(spec.image()).stream())
                     .map(image -> Map.entry(step.name(), image)));

@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks the undo of a takeover, a deployment that replaced a Compose project: the containers that
- * the undo would restart, and their data, must still exist. A slot is one replica of a service.
+ * Checks the planned undo (a draft) of a takeover, a deployment that replaced a Compose project:
+ * the containers that the undo would restart, and their data, must still exist. A slot is one
+ * replica of a service. A record tracks one local volume; its users are the slots that mount it.
  */
 final class TakeOverUndoCheck {
   private TakeOverUndoCheck() {}
 
+  /** Returns the query for the nodes' containers in the Compose projects to restart. */
   static InventoryQuery query(Draft undo) {
     List<String> projects = undo.changes().starts().stream().map(ContainerStep::project).toList();
     return new InventoryQuery(List.of(), List.of(), List.of(), projects, List.of());
@@ -57,7 +59,7 @@ final class TakeOverUndoCheck {
         Stream.concat(undo.problems().stream(), withoutData).toList());
   }
 
-  /** Only the slots that replaced containers count, not those added by later scaling. */
+  /** Returns why a container's data are not on its node. Ignores slots added by later scaling. */
   private static Optional<String> missingDataReason(
       LocalData data, ContainerStep step, List<ContainerStep> all) {
     long containers = all.stream().filter(it -> it.service().equals(step.service())).count();
