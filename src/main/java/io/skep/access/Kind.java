@@ -18,7 +18,7 @@ public enum Kind {
   ACCESS,
   /** A volume of the swarm, which a CSI driver provides. */
   CLUSTER_VOLUME,
-  /** Any container on the manager's own Docker Engine. */
+  /** This and the next two: any such object on the manager's own Docker Engine. */
   CONTAINER,
   IMAGE,
   VOLUME,

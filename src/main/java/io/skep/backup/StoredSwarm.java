@@ -85,6 +85,7 @@ public record StoredSwarm(Path swarmDir, SwarmState state, NodeKeys keys) implem
     return new OutputFiles(swarmDir, keys.secretCipher()).export();
   }
 
+  /** Whether the keys for the encrypted values inside the events are available. */
   @Override
   public boolean hasOldKeys() {
     return true;

@@ -26,7 +26,7 @@ final class Devices {
     for (Value request :
         service.get("deploy").get("resources").get("reservations").get("devices").items()) {
       if (request.get("driver").text().equals("cdi") && !request.get("device_ids").isBlank()) {
-        request.get("capabilities").markHandled();
+        request.get("capabilities").markHandled(); // so it is not reported as an unread key
         request.get("device_ids").items().forEach(device -> devices.add(entry(device)));
       } else {
         request.refuse(

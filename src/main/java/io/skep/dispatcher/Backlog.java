@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the events that the dispatcher has not processed yet. Events accumulate while the
- * dispatcher is busy or waiting, so that a node gets one message for all of them. Thread-safe.
+ * Buffers the events that the dispatcher (which sends nodes their tasks) has not processed yet, so
+ * that a node gets one message for all that arrive while the dispatcher is busy. Thread-safe.
  */
 final class Backlog implements ViewListener {
   /** How many events that concern no node may accumulate before the dispatcher is woken. */
@@ -36,7 +36,7 @@ final class Backlog implements ViewListener {
   public synchronized void changed(SwarmView next, List<LoggedEvent> newEvents) {
     view = next;
     events.addAll(newEvents);
-    boolean hasNetworks = NetworkFeed.isNeeded(next);
+    boolean hasNetworks = NetworkFeed.isNeeded(next); // whether nodes need network state
     boolean canDefer =
         !hasNetworks
             && !hadNetworks
@@ -53,7 +53,6 @@ final class Backlog implements ViewListener {
     return event.kind() == EntityKind.SERVICE && view.tasksOf(new ServiceId(event.id())).isEmpty();
   }
 
-  /** Removes and returns all buffered events; empty if there are none. */
   synchronized Optional<Batch> take() {
     Optional<Batch> all = Optional.ofNullable(view).map(last -> new Batch(last, events));
     events = new ArrayList<>();

@@ -60,7 +60,7 @@ final class SecretDriverCalls {
     calls.forEach(call -> call.answer().cancel(true));
   }
 
-  /** Adds the values. Until all have arrived, the task gets no payloads (secrets, configs). */
+  /** Adds the secrets. Until all have arrived, the task gets no payloads (secrets, configs). */
   TaskDependencies addTo(TaskDependencies dependencies) {
     if (!isDone()) {
       return dependencies.withPayloads(List.of(), DriverSupply.PENDING);

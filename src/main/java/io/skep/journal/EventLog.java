@@ -42,8 +42,7 @@ public interface EventLog {
   /**
    * Returns up to {@code limit} (at least 1) events after an index, in order; 0 starts at the
    * first. A reader that is behind {@link #lastArchivedIndex} gets the {@link #retainedEvents}, and
-   * then, in a result of its own, a {@link LogStart#placeholder} event that skips the archived
-   * ones.
+   * then, in a separate call, a {@link LogStart#placeholder} event for the archived events.
    */
   List<StoredEvent> read(long afterIndex, int limit);
 

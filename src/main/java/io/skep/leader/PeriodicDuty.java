@@ -31,10 +31,8 @@ final class PeriodicDuty {
 
   /**
    * Runs each round on a new thread. The thread is never interrupted, because an interrupt would
-   * close files that it shares with other threads.
-   *
-   * @param roundFactory creates the round at each (re)start; its argument turns true when the actor
-   *     stops
+   * close files that it shares with other threads. {@code roundFactory} creates the round at each
+   * (re)start; its argument turns true when the actor stops.
    */
   static Behavior<Message> blocking(
       Thread.Builder threads, Duration delay, Function<BooleanSupplier, Runnable> roundFactory) {
@@ -70,7 +68,7 @@ final class PeriodicDuty {
       TimerScheduler<Message> timers, Duration delay, Done done) {
     Throwable failure = done.failure();
     if (failure != null) {
-      throw ThreadedDuty.unchecked(failure);
+      throw ThreadedDuty.unchecked(failure); // the supervisor then restarts the actor
     }
     timers.startSingleTimer(new Due(), delay);
     return Behaviors.same();

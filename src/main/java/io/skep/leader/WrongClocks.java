@@ -23,7 +23,7 @@ public final class WrongClocks {
     return current;
   }
 
-  /** Takes how far each skewed clock is ahead, and logs new ones. Returns whether any changed. */
+  /** Stores how far each skewed clock is ahead, and logs new ones. Returns whether any changed. */
   public boolean update(Map<NodeId, Duration> offsets, DisplayNames displayNames) {
     List<Frame.Clock> found =
         offsets.entrySet().stream()

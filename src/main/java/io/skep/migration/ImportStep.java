@@ -16,7 +16,7 @@ public record ImportStep(
     Action action, EntityKind kind, String name, String note, @Nullable Work work) {
   public enum Action {
     CREATE,
-    LABEL,
+    LABEL, // add labels to a node or service that the target already has
     /** The target already has the object. */
     KEEP,
     SKIP,

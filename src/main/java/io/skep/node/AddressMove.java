@@ -42,7 +42,7 @@ public record AddressMove(@Nullable NewAddress advertised, @Nullable NewAddress 
     return dataPath == null ? next : AddressUse.DATA_PATH.withAddress(next, dataPath.address());
   }
 
-  /** Returns the source of each address in the new state that this move has set. */
+  /** For each address that this move has set, returns whether it was an IP or an interface name. */
   public Map<AddressUse, AddressSource> sources(SwarmState after) {
     Map<AddressUse, AddressSource> sources = new EnumMap<>(AddressUse.class);
     for (AddressUse use : AddressUse.values()) {

@@ -41,7 +41,7 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
         firstFreePort(state.bindHost(), state.raftPort(), sparePorts.iterator()));
   }
 
-  /** Fails if another program has the control port, on which only managers listen. */
+  /** Throws if another program uses the control port, on which only managers listen. */
   public static void requireControlPort(SwarmState state) throws IOException {
     try {
       firstFreePort(state.bindHost(), state.listenPort(), IntStream.empty().iterator());

@@ -20,7 +20,7 @@ enum DrainWaitReason {
     this.message = message;
   }
 
-  /** Whether the task stays until the drain deadline, or waits for tasks that may. */
+  /** Whether the task stays until the drain's deadline, or waits for others that may do so. */
   boolean lastsToDeadline() {
     return this == MAINTENANCE || this == GLOBAL || this == NO_RESTART;
   }

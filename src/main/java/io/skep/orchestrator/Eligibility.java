@@ -30,7 +30,7 @@ public final class Eligibility {
   static boolean isAssignmentStale(SwarmView view, TaskEvent.TaskAssigned assigned) {
     Versioned<Node> node = view.nodes().get(assigned.nodeId());
     SchedulingRound round = assigned.round();
-    // round.seen() is the log index of the last event that the scheduler knew.
+    // seen() is the log index of the last event that the scheduler knew, index() the node's last.
     return node == null || (round != null && node.index() > round.seen());
   }
 }

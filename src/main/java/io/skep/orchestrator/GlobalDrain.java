@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * Stops a global service's task on a draining node only after all non-global tasks there have
  * stopped, because they may need the node's proxy or log shipper until the end. A view is the
- * swarm's state.
+ * swarm's state, a slot has the service's tasks on one node, and a "wanted" task is one that should
+ * run. Tasks must "vacate" a node that is down, leaving or past its drain deadline.
  */
 final class GlobalDrain {
   private final ServiceContext service;

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Decides whether too many of the tasks that a rolling update has created have failed. */
 final class UpdateFailures {
-  private final UpdateTimeout timeout;
+  private final UpdateTimeout timeout; // how long a task may take to reach RUNNING
   private final UpdateConfig config;
 
   UpdateFailures(UpdateTimeout timeout, UpdateConfig config) {
@@ -20,7 +20,7 @@ final class UpdateFailures {
     this.config = config;
   }
 
-  /** Returns the first of the failed tasks with which the failure ratio was exceeded, if any. */
+  /** Returns the task whose failure took the share of failed replicas (slots) over the maximum. */
   Optional<SlotTask> firstOverMaxRatio(List<SlotTask> failedTasks, long affectedSlots) {
     if (FailureAction.CONTINUE.is(config.failureAction())) {
       return Optional.empty();

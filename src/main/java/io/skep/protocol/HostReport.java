@@ -37,7 +37,7 @@ public record HostReport(
   /** Traffic that a firewall blocks, and a shell command that allows it (empty if unknown). */
   public record Blocked(String problem, String command) {}
 
-  /** A port that a firewall closes for another node, and the command that opens it. */
+  /** A UDP port that is closed to another node ({@code sender}), and the command that opens it. */
   public record ClosedPort(Sender sender, String command) {}
 
   /**

@@ -35,7 +35,7 @@ record PluginFilter(List<String> volumeDrivers, @Nullable String logDriver) impl
     return !"volume".equals(mount.type()) || options == null
         ? Optional.empty()
         : Optional.ofNullable(options.driverConfig())
-            .map(LogDriver::name)
+            .map(LogDriver::name) // the same type describes volume drivers
             .filter(name -> !name.isEmpty() && !"local".equals(name));
   }
 

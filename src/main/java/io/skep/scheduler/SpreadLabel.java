@@ -37,7 +37,6 @@ record SpreadLabel(String descriptor, boolean isEngineLabel, String key) {
         && descriptor.regionMatches(true, 0, prefix, 0, prefix.length());
   }
 
-  /** Returns the value of the label; empty if the node has none. */
   String value(NodeInfo node) {
     Map<String, String> labels =
         isEngineLabel ? node.constraintFacts().engineLabels() : node.constraintFacts().labels();

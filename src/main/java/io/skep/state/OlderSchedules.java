@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks the ambiguous cron schedules that Skep 0.2.0 wrote, so that they keep that release's rule
- * for combining day of month and day of week. An event does not name its release, but the swarm's
- * state (the view) before it shows the swarm's features and the leader's release, whose events are
- * never removed.
+ * for combining day of month and day of week. {@link Feature#SCHEDULE_DAYS} is the newer rule. An
+ * event does not name the release that wrote it, but the swarm's state (the view) before the event
+ * shows the swarm's features and the leader's release; the events behind these are never removed.
  */
 final class OlderSchedules {
   private OlderSchedules() {}

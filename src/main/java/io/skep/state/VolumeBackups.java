@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Relates backup jobs to the local volumes that they back up. */
+/**
+ * Relates backup jobs to the local volumes that they back up. A {@link VolumeRecord} is what the
+ * managers know of a volume on one node, and a {@link SlotUse} is a slot (replica) that uses it.
+ */
 public record VolumeBackups(LocalData data) {
   /** A volume to back up, and the slot of a replicated service whose current data it holds. */
   public record Source(VolumeRecord volume, SlotUse slotUse) {}
@@ -64,7 +67,6 @@ public record VolumeBackups(LocalData data) {
     return volumes.flatMap(record -> Stream.ofNullable(record.dataSince())).max(Instant::compareTo);
   }
 
-  /** Returns the slots that need a volume, except those of jobs. */
   private Stream<SlotUse> owners(VolumeRecord record) {
     return data.usersNeedingData(record).stream()
         .filter(

@@ -23,7 +23,6 @@ public final class SelfRenewalClient implements RenewalClient {
 
   /** Signs a certificate locally, based on this manager's own state of the swarm. */
   public interface Issuer {
-    /** Fails with a {@link ControlException} if signing is not possible. */
     CompletionStage<RenewalResponse> issue(RenewalRequest request);
   }
 

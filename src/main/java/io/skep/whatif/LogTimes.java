@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Adjusts the times of recorded events so that they increase in log order, for a what-if replay. An
- * event has the time of its command, and commands can overtake each other, but the managers made
- * their decisions in log order.
+ * Adjusts the times of recorded events so that they increase in log order, for a simulated replay
+ * of the log. An event has the time of its command, and commands can overtake each other, but the
+ * managers made their decisions in log order.
  */
 final class LogTimes {
   /** The minimum gap between events; it fits a scheduling round's placements, 1 ns apart. */

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects, for a what-if report, on which node the newest task of each slot was, and when. */
+/** Collects on which node each slot's (replica's) newest task was, for a simulation's report. */
 final class PlacementHistory implements RunStatistics.TaskListener {
-  /** A task's time on a node, until it ends or is told to stop. */
+  /** A task's time on a node. {@code placedInPeriod}: assigned after the observed period began. */
   record Interval(NodeId node, Instant from, Instant until, boolean placedInPeriod) {}
 
   private record OpenInterval(TaskId task, NodeId node, Instant from, boolean placedInPeriod) {}

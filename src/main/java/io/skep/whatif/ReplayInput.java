@@ -16,8 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recorded event that a what-if replay takes as given, because it came from outside the swarm's
- * own logic: from a user or a node ({@code automationKind} is null), or from automation.
+ * A recorded event that a what-if replay (a simulated rerun of the log) takes as given, because it
+ * came from outside the swarm's own logic: from a user or a node ({@code automationKind} is null),
+ * or from automation, such as cron or the autoscaler.
  */
 record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automationKind) {
   /** Identifies automatic updates in old logs, which lack {@link ServiceUpdated#automatic}. */
@@ -34,8 +35,7 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automationKind) {
     }
     boolean isExternal =
         switch (event.kind()) {
-          // MOVE and DATA are the moves of local volumes, and the findings and decisions about
-          // them.
+          // MOVE: local volumes move between nodes. DATA: findings and decisions about them.
           case SWARM, NODE, SECRET, CONFIG, NETWORK, MOVE, DATA -> true;
           // Skip attach and detach events, because the replay attaches volumes for its own tasks.
           case VOLUME ->
@@ -45,6 +45,7 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automationKind) {
                   || event.recorded().event() instanceof VolumeEvent.VolumeDeleting
                   || event.recorded().event() instanceof VolumeEvent.VolumeForgotten
                   || event.recorded().event() instanceof VolumeEvent.VolumeRemoved;
+          // Skip the swarm's own writes to services, except those that "skep deploy" has caused.
           case SERVICE ->
               !(event.recorded().event() instanceof ServiceEvent.UpdateStatusChanged)
                   && (!event.recorded().meta().principal().kind().equals("system")
@@ -71,6 +72,7 @@ record ReplayInput(LoggedEvent event, Automatic.@Nullable Kind automationKind) {
         : KIND_BY_PRINCIPAL.get(event.recorded().meta().principal());
   }
 
+  /** Whether only the label changed that lists the replicas to move to other nodes. */
   private static boolean onlyRebalances(ServiceSpec before, ServiceSpec after) {
     return !before.equals(after)
         && after

@@ -33,9 +33,9 @@ public final class WhatIf {
       RecordedPeriod period, WhatIfChanges changes, Limits limits, Progress progress) {
     int passes = changes.isEmpty() ? 2 : 3;
     ReportNames names = new ReportNames();
-    // The literals are the number of the pass, and the multiple of the event limit that it may use.
+    // The literals are the pass's number, and the multiple of the event limit that it may use.
     PassProgress readProgress = new PassProgress(progress, 0, passes, period, limits, 1);
-    Recording recording = Recording.of(period, names, readProgress);
+    Recording recording = Recording.of(period, names, readProgress); // inputs and task timings
     RunStatistics recorded = recording.statistics();
     RunStatistics baseline =
         Replay.run(

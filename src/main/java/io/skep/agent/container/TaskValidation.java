@@ -27,7 +27,7 @@ public final class TaskValidation {
       return Optional.of(e.message());
     }
     if (ClusterMount.of(task.spec()).size() != task.dependencies().volumes().size()) {
-      // The leader that assigned the task runs an older release without cluster volumes.
+      // Only a leader of an older release, without cluster volumes, omits a mount's volume.
       return Optional.of("invalid mount type: cluster");
     }
     return mounts(expanded).stream()

@@ -24,7 +24,7 @@ final class ChunkReader implements AutoCloseable {
   @Nullable FileChunk next(Inode file) throws IOException {
     Syscalls.throwIfInterrupted();
     while (position >= dataEnd && position < size) {
-      // Seeking also waits for a long write that updated the ctime before this read began.
+      // Seeking also waits for a write in progress, which may have set the ctime earlier.
       position = file.nextData(position);
       dataEnd = position < size ? Math.min(size, file.nextHole(position)) : size;
     }

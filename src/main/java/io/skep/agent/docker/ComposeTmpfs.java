@@ -30,12 +30,12 @@ final class ComposeTmpfs {
                 && (isFromCompose
                     || requestedOptions(mount).anyMatch(TmpfsOptions::isExtendedOption));
     if (hostConfig.get("Mounts") instanceof ArrayNode mounts) {
-      if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) { // runs with Compose semantics
-        // Use ShmSize, because ipc: host and ipc: service:NAME do not share a /dev/shm mount.
+      if (body.path("Labels").has(TaskLabels.AS_COMPOSE)) { // runs with Compose's semantics
         mounts
             .valueStream()
             .filter(ComposeTmpfs::isShmSize)
             .forEach(mount -> hostConfig.put("ShmSize", size(mount)));
+        // Only ShmSize works with ipc: host or service:NAME, which do not share a /dev/shm mount.
         mounts.removeIf(ComposeTmpfs::isShmSize);
       }
       mounts

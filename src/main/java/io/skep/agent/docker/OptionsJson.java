@@ -10,10 +10,7 @@ import io.skep.model.spec.ContainerOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Adds the container options that a service spec has no fields for, and that users set through
- * labels, to the body of {@code POST /containers/create}.
- */
+/** Adds to a container's create request the options that specs lack and that labels supply. */
 final class OptionsJson {
   private static final String CONTAINER_MODE_PREFIX = "container:";
 
@@ -87,10 +84,10 @@ final class OptionsJson {
                 .valueStream()
                 .anyMatch(host -> host.asText().startsWith(name + ":"));
     if (!name.isEmpty()
-        && !request.labels().containsKey(TaskLabels.OWN_ADDRESS) // else DNS already does so
+        && !request.labels().containsKey(TaskLabels.OWN_ADDRESS) // else DNS resolves it so
         && !alreadyMapped
         && !request.overlays().isEmpty()
-        && !request.labels().containsKey(OneOffNames.LABEL)) {
+        && !request.labels().containsKey(OneOffNames.LABEL)) { // marks a skep run task
       body.withArray("/HostConfig/ExtraHosts")
           .add(name + ":" + OverlayNames.ip(request.overlays().getFirst()));
     }

@@ -39,7 +39,7 @@ public record AgentSettings(
    */
   public static final Duration ENGINE_HANG_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Uses a {@code waitReportDelay} that tells the managers in 30 s why a task waits. */
+  /** Sets {@code waitReportDelay} to 20 s, so that managers learn within 30 s why a task waits. */
   public AgentSettings(
       Duration heartbeatInterval,
       Duration resendInterval,

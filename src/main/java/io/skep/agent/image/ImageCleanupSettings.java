@@ -16,7 +16,6 @@ public record ImageCleanupSettings(
     boolean enabled, CleanupRule rule, int keepPerService, Duration interval, Optional<Path> path) {
   private static final String SECTION = "skep.image-cleanup";
 
-  /** Reads the settings; throws {@link IllegalArgumentException} for an invalid value. */
   public static ImageCleanupSettings of(Config config) {
     Config section = config.getConfig(SECTION);
     int high = readPositiveInt(section, "high-percent", 99, "");

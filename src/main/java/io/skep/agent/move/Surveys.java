@@ -46,7 +46,7 @@ final class Surveys {
     }
     Optional<VolumeStore.Volume> volume = host.find(name);
     if (volume.isEmpty()) {
-      return new VolumeSurvey.Volume(name, false, true, 0, 0, "", users); // absent, so empty
+      return new VolumeSurvey.Volume(name, false, true, 0, 0, "", users); // exists: no; empty: yes
     }
     try {
       String obstacle = host.obstacle(name, volume.get());

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Opens sockets in the network namespace of a container. Any thread can use them afterwards. */
+/** Opens sockets in a container's network namespace, through libc. Any thread can use them. */
 public final class ContainerSockets {
   private static final ValueLayout INT = ValueLayout.JAVA_INT;
   private static final MethodHandle OPEN = function("open", INT, ValueLayout.ADDRESS, INT);

@@ -32,14 +32,15 @@ sealed interface LinkUpdate extends AgentLink.Message {
 
   enum Timer implements LinkUpdate {
     RETRY,
-    DOUBTFUL_LEADER, // Accept a reported leader that was unreachable or has an old term.
+    DOUBTFUL_LEADER, // Try a reported leader although it was unreachable or has an old term.
     NO_LEADER, // Leave a manager that neither leads nor knows the leader.
-    STAND_BY // Open the standby sessions.
+    STAND_BY // Open the idle standby sessions with the other managers.
   }
 
-  /** A session has started with, or changed to, this factor on heartbeat intervals. */
+  /** The manager has set the pace: the factor by which heartbeat intervals are multiplied. */
   record PaceReceived(Frame.Pace pace) implements LinkUpdate {}
 
+  /** The leader asks the agent to tunnel the node's Docker API to a manager. */
   record TunnelRequested(Frame.Tunnel tunnel) implements LinkUpdate {}
 
   /** The leader has assigned this node to a gossip group (cell). */

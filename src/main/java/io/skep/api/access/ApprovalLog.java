@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader log an approval, a second person's consent to an API request: when it is
- * requested, used, or "returned" (valid again, as Docker Engine refused the attempt).
+ * Asks the leader to record the steps of an approval, a second person's consent to an API request.
+ * It is requested, then used, and "returned" (valid again) if Docker Engine refused the attempt.
  */
 record ApprovalLog(ManagerGate gate, AccessLog accessLog) {
   private static final String PATH = InternalRequest.PATH_PREFIX + "approval";

@@ -50,16 +50,13 @@ final class PathObjects {
     if (rule.kind() == Kind.NETWORK
         && !found.name().equals(nameOrId)
         && nameOrId.length() < SHORT_ID_LENGTH) {
-      // Reject a short ID prefix, because it may be the name of a local network, which wins.
+      // Reject a short ID prefix: it may be the name of a local network, which takes precedence.
       throw new ApiException(404, "network " + nameOrId + " not found");
     }
     return found;
   }
 
-  /**
-   * Resolves the argument of {@code explain}, which may also name a slot, or a service for its
-   * newest task. Returns the task's ID, or the argument if it names neither.
-   */
+  /** Maps the name of a slot or service to its newest task's ID; returns other text unchanged. */
   private static String taskToExplain(SwarmView view, String nameOrId) {
     return new DisplayNames(view)
         .newestTaskInSlot(nameOrId)

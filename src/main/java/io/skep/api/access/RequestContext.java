@@ -32,9 +32,7 @@ record RequestContext(
     return PathObjects.pin(view, request, rule);
   }
 
-  /**
-   * Like {@link #resolveObject}, but rejects a future version, which cannot have been authorized.
-   */
+  /** Like {@link #resolveObject}, but rejects a future version, which was never authorized. */
   LabelledObject resolveForUpdate() {
     LabelledObject found = resolveObject();
     String version = request.query().text("version");
@@ -55,7 +53,7 @@ record RequestContext(
     return actionsOnUpdated(found, found.labels());
   }
 
-  /** For the object in the path, with both its old and its new labels. */
+  /** For the object in the path, with its old and new labels. A denial names {@code nameOrId}. */
   RequestActions actionsOnUpdated(LabelledObject found, @Nullable Map<String, String> labels) {
     return RequestActions.forObject(found.name())
         .requiring(rule.actions(rule.kind(), found.labels()), _ -> nameOrId)
@@ -74,6 +72,7 @@ record RequestContext(
     if (!actionsOnAll().actions().stream().allMatch(rights::allows)) {
       throw missing;
     }
-    return actionsOnAll().withEffect(RequestActions.Effect.BY_ENGINE); // the engine executes it
+    // The engine executes the request, so the event log will not show its result.
+    return actionsOnAll().withEffect(RequestActions.Effect.BY_ENGINE);
   }
 }

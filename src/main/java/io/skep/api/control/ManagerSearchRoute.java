@@ -16,11 +16,8 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints addressHints) {
   public static final String SEARCH_PATH = "/control/v1/address/search";
 
   /**
-   * The response: the addresses of the responding manager.
-   *
-   * @param raft host and port of its Raft server
-   * @param control host and port of its control port, on which it serves other nodes
-   * @param others the control addresses that other managers have announced to it
+   * The response: host and port of this manager's Raft server and of its control port (which serves
+   * other nodes), and the control addresses that other managers have announced to it.
    */
   public record Found(String node, String raft, String control, List<String> others) {
     public Found {

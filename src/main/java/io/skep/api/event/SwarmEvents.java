@@ -16,9 +16,8 @@ import org.apache.pekko.stream.javadsl.Source;
 public interface SwarmEvents {
 
   /**
-   * Completes once this node has all changes from before this call, so that {@link #follow} does
-   * not show them as new. Fails with {@link io.skep.api.http.ApiException} if there is no leader
-   * for some time.
+   * Completes once this node has all earlier changes, so that {@link #follow} does not show them as
+   * new. Fails with {@link io.skep.api.http.ApiException} if there is no leader for some time.
    */
   default CompletionStage<Void> catchUp() {
     return CompletableFuture.completedStage(null);
@@ -32,6 +31,7 @@ public interface SwarmEvents {
 
   /** Returns the filter for the events that the request's client may see. */
   default EventVisibility visibility(ApiRequest request) {
+    // By default, the filter has no past events to look up for any entity.
     return new EventVisibility(ClientVisibility.of(request), id -> EntityEvents.of(List.of()));
   }
 }

@@ -41,7 +41,7 @@ final class ApiService {
     ByteString body = request.body();
     RequestHead head = request.head();
     return request
-        .presetResponse()
+        .presetResponse() // set by a filter, so that no handler runs
         .orElseGet(
             () ->
                 input.withDisconnectCheck(

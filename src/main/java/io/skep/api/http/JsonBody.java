@@ -19,7 +19,6 @@ final class JsonBody {
     return parse(body, 400);
   }
 
-  /** Parses a value; throws {@link ApiException} with this status if it is not JSON. */
   static JsonNode parse(ByteString text, int status) {
     try {
       return Json.tree(text);

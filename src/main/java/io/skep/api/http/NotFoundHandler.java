@@ -5,7 +5,7 @@ import io.skep.api.http.message.RequestHead;
 import io.skep.api.http.message.ResponseHead;
 import java.io.IOException;
 
-/** Answers 404 to requests without a route, on a port that forwards nothing to Docker Engine. */
+/** Stands in for Docker Engine on a port that forwards nothing: unrouted requests get 404. */
 final class NotFoundHandler implements EngineUpstream {
   @Override
   public Duplex open() throws IOException {

@@ -43,7 +43,6 @@ public record RequestTarget(
     return new RequestTarget(version, versionText, path, other);
   }
 
-  /** The decoded segments of the path. */
   public List<String> segments() {
     List<String> segments = new ArrayList<>();
     for (String segment : path.substring(path.startsWith("/") ? 1 : 0).split("/", -1)) {

@@ -64,7 +64,6 @@ final class SocketFile {
     setGroup(path, GROUP);
   }
 
-  /** Sets the group of the file, if that group exists. */
   static void setGroup(Path path, String name) throws IOException {
     try {
       GroupPrincipal group =

@@ -6,10 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Checks the {@code Content-Type} of a request on those routes where Docker does. Most of its swarm
- * routes do not check it.
- */
+/** Checks a request's {@code Content-Type} where Docker does, which excludes most swarm routes. */
 public final class JsonContentType {
   /** What Pekko HTTP reports as the type of a forwarded request that has no such header. */
   private static final Set<String> UNTYPED = Set.of("none/none", "application/octet-stream");

@@ -20,7 +20,7 @@ public final class JsonResponses {
 
   private JsonResponses() {}
 
-  /** Whether {@link #array(List, Function)} streams this list however small its objects are. */
+  /** Whether the list is so long that it is streamed, however small its objects are. */
   public static boolean isStreamed(List<?> objects) {
     return objects.size() > MAX_BUFFERED_OBJECTS;
   }

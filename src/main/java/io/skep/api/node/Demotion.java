@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits until a demoted manager has left the Raft group. */
 public final class Demotion {
-  /** Longer than leaving usually takes. Removing the node fails if it has not left by then. */
+  /** Longer than leaving usually takes. A removal of the node fails if it has not left by then. */
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
   private Demotion() {}

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * one kind any value may match, except for labels, which must all match.
  */
 public record FilterSet(Map<String, List<String>> values) {
-  /** Returns this set; throws {@link ApiException} 400 if it has an unknown kind of filter. */
+  /** Returns this set; throws {@link ApiException} 400 for an unknown kind of filter. */
   public FilterSet requireKnown(Set<String> known) {
     for (String kind : values.keySet()) {
       if (!known.contains(kind)) {
@@ -36,7 +36,6 @@ public record FilterSet(Map<String, List<String>> values) {
     return filterValues.isEmpty() || anyMatch(filterValues, text.get()::startsWith);
   }
 
-  /** Whether the text equals one of the values; true if there is no filter of this kind. */
   public boolean matchesExactly(String kind, Supplier<String> text) {
     List<String> filterValues = of(kind);
     return filterValues.isEmpty() || anyMatch(filterValues, text.get()::equals);

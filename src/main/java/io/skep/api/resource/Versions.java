@@ -40,14 +40,14 @@ public final class Versions {
             .formatted(kind, text, text, reason));
   }
 
-  /** Throws unless the version lies between the last desired state change and the last write. */
+  /** Throws unless the version is between the last desired state change and the last write. */
   public static void requireCurrent(Versioned<?> entry, long version) {
     if (version < entry.desiredIndex() || version > entry.index()) {
       throw outOfSequence();
     }
   }
 
-  /** Swarm's error; {@code true} marks it as a manager's, whose message has the gRPC code. */
+  /** Docker Swarm's error; as for all errors of a manager, its message includes the gRPC code. */
   private static ApiException outOfSequence() {
     return ErrorResponses.of(
         SpecFault.ofManager(io.skep.model.Rejection.Code.UNKNOWN, "update out of sequence"));

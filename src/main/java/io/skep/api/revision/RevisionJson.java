@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class RevisionJson {
   private RevisionJson() {}
 
-  /** {@code before} is the revision to compare with; null if the client may read none. */
+  /** {@code before} is the revision to compare with; null if the client may read no earlier one. */
   static ObjectNode of(Entry entry, @Nullable Revision before, long newest, Differences differ) {
     Revision revision = entry.revision();
     ObjectNode json = Json.object();
@@ -36,7 +36,7 @@ final class RevisionJson {
     }
     json.put("cause", revision.meta().cause().toString());
     json.put("origin", revision.origin().name().toLowerCase(Locale.ROOT));
-    if (revision.restoredRevision() != null) {
+    if (revision.restoredRevision() != null) { // the target of a rollback
       json.put("sameAs", revision.restoredRevision());
     }
     Automatic.Kind automatic = revision.automatic();
@@ -80,6 +80,7 @@ final class RevisionJson {
   private static String changeSummary(Entry entry, @Nullable Revision before, Differences differ) {
     Revision last = entry.revision();
     Series series = entry.series();
+    // Earlier revisions existed, but history retention has removed them from the log.
     if (entry.before() == null && (series == null ? last.number() : series.first()) > 1) {
       return "the archive has the differences";
     }

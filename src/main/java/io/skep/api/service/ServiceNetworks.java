@@ -46,9 +46,8 @@ public final class ServiceNetworks {
   }
 
   /**
-   * Whether an update changes networks in the field used before API 1.25, which is refused. If
-   * either spec has networks in the new field, the change is allowed, so that clients can move them
-   * there.
+   * Whether an update changes networks in the field used before API 1.25, which is refused unless
+   * either spec has networks in the new field, so that clients can move them there.
    */
   static boolean changesLegacyField(ServiceSpec before, ServiceSpec after) {
     return taskNetworks(before).isEmpty()

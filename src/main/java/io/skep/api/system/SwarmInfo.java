@@ -20,7 +20,7 @@ public interface SwarmInfo {
   /** Whether this node is a manager that serves the swarm's API. */
   boolean controlAvailable();
 
-  /** The storage format number of the release whose default behaviours this node's swarm uses. */
+  /** The release, by its storage format number, whose default behaviours the swarm uses. */
   default int defaultsVersion() {
     return Default.NEWEST;
   }

@@ -72,7 +72,6 @@ final class LogProgress {
     return failed.size() == opened.size() && failed.stream().anyMatch(isRunning);
   }
 
-  /** Returns the distinct errors, one per line; empty if there are none. */
   String errors() {
     return errors.values().stream().distinct().collect(Collectors.joining("\n"));
   }

@@ -26,7 +26,6 @@ record LogQuery(
     }
   }
 
-  /** Parses the query; throws {@link ApiException} 500 with the Docker Engine's message. */
   static LogQuery of(ApiRequest request) {
     Query query = request.query();
     return new LogQuery(

@@ -27,10 +27,11 @@ record RevisionInfo(@Nullable Automatic automatic, @Nullable Kind kind, boolean 
           Principal.system("autoscaler"), Kind.SCALING,
           Principal.system("image-tracker"), Kind.IMAGE);
 
-  /** Returns empty if the event creates no revision (a NOTE update does not), or was erased. */
+  /** Returns empty if the event was erased, or creates no revision (a new version of the spec). */
   static Optional<RevisionInfo> of(Recorded<?> recorded) {
     return switch (recorded.event()) {
       case ServiceCreated _, ServiceRolledBack _ -> Optional.of(new RevisionInfo(null, null, true));
+      // NOTE: only credentials or declared replicas changed
       case ServiceUpdated updated when updated.minor() != ServiceUpdated.Minor.NOTE -> {
         Automatic automatic = updated.automatic();
         Kind kind =

@@ -50,11 +50,7 @@ public record SignedNote(String text, List<Line> signatures) {
         "signature: " + text + " (expected: '" + SIGNATURE_PREFIX + "NAME SIGNATURE')");
   }
 
-  /**
-   * Returns the given keys that have signed the text. Signatures of other keys are ignored.
-   *
-   * @throws VerificationException if a signature names one of the given keys but does not verify
-   */
+  /** Returns the given keys that have signed; throws if one of their signatures does not verify. */
   public List<VerifierKey> signedBy(Collection<VerifierKey> keys) throws VerificationException {
     List<VerifierKey> signers = new ArrayList<>();
     for (VerifierKey key : keys) {

@@ -11,7 +11,6 @@ public record TilePath(long index, int width) {
   /** How many levels of the binary tree a tile spans. */
   public static final int HEIGHT = 8;
 
-  /** How many hashes a full tile has. */
   public static final int WIDTH = 1 << HEIGHT;
 
   private static final Pattern PATH =

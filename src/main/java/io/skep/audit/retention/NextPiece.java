@@ -3,12 +3,13 @@ package io.skep.audit.retention;
 import io.skep.audit.proof.TilePath;
 
 /**
- * Decides at which event the next piece (file) of the event archive ends.
+ * Decides at which event the next piece (file) of the event archive ends. Old events move there
+ * from the log when the log exceeds its size or age limit.
  *
  * @param from the index of the last archived event
  * @param last the index of the last event in the log
- * @param overhead what each piece must repeat, as a count: the earlier events that are retained or
- *     the objects in the swarm, whichever is larger
+ * @param overhead how many entries each piece must repeat: the earlier events that are retained, or
+ *     the objects in the swarm, whichever is more
  * @param firstRestorable the first index whose state can be restored despite erased payloads
  * @param lastAllowed the index of the last event that no event subscriber still needs
  */
@@ -18,7 +19,7 @@ record NextPiece(long from, long last, long overhead, long firstRestorable, long
 
   private static final int TILE_WIDTH = TilePath.WIDTH;
 
-  /** The fraction of the size limit in use after a piece, so that the next is not due yet. */
+  /** Archiving shrinks the log to this share of its size limit, so no new piece is due at once. */
   private static final double TARGET_FILL = 0.9;
 
   /** Returns the piece's last index under a size limit; {@link #from} if none is due. */

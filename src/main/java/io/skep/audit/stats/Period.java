@@ -35,7 +35,7 @@ public record Period(Instant start, Instant end) {
     return new Period(startOfWeek(since), end.isAfter(now) ? now : end);
   }
 
-  /** Returns the part for which history retention has left all events; may be empty. */
+  /** Returns the part after the horizon, since which no event was removed; may be empty. */
   public Period completePart(Horizon horizon) {
     Instant completeFrom = horizon.time().isAfter(end) ? end : horizon.time();
     return completeFrom.isAfter(start) ? new Period(completeFrom, end) : this;
@@ -49,8 +49,7 @@ public record Period(Instant start, Instant end) {
   }
 
   /**
-   * Reads the events of this period, and returns the statistics by service and week. The longer the
-   * period, the longer this takes.
+   * Reads this period's events, which can be slow, and returns statistics by service and week.
    *
    * @param service the name or ID of the only service to include; empty for all
    * @param visible a service counts only while its spec passes this test of the client's access

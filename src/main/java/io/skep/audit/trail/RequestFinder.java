@@ -30,7 +30,7 @@ final class RequestFinder {
     this.history = history;
   }
 
-  /** Returns the request's ID; empty if an event in the chain was deleted or emptied as too old. */
+  /** Returns the request's ID; "" if an event in the chain was deleted or erased ("emptied"). */
   String find(LoggedEvent event) {
     String request = search(event);
     cache.put(event.index(), request);

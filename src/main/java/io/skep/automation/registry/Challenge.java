@@ -35,7 +35,6 @@ record Challenge(String scheme, Map<String, String> parameters) {
     return challenges;
   }
 
-  /** Returns a parameter's value; empty if it is missing. */
   String parameter(String name) {
     return parameters.getOrDefault(name, "");
   }

@@ -13,12 +13,11 @@ public final class Arguments {
 
   private Arguments() {}
 
-  /** Whether the text has characters that the JVM could not decode. */
   public static boolean hasUndecodable(String text) {
     return text.indexOf(REPLACEMENT_CHARACTER) >= 0;
   }
 
-  /** Decodes damaged arguments again as UTF-8 from /proc; without it, returns them unchanged. */
+  /** Decodes damaged arguments again as UTF-8, from {@code /proc/self/cmdline} if that exists. */
   public static String[] repairEncoding(String[] arguments) {
     if (Stream.of(arguments).noneMatch(Arguments::hasUndecodable)) {
       return arguments;

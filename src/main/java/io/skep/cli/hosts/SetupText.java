@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints the plan of {@code skep setup}. */
+/** Prints the plan of {@code skep setup}, which installs Skep on hosts and forms a swarm. */
 record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, PackageOptions packages) {
   void print(PrintWriter out, String context) {
     out.printf(

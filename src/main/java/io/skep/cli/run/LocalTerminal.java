@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalTerminal {
   private @Nullable String savedSettings;
 
-  /** Returns the rows and columns; nothing if the input is not a terminal. */
+  /** Returns the rows and columns; an empty list if the input is not a terminal. */
   static List<Integer> size() {
     return stty("size").filter(size -> size.matches("\\d{1,5} \\d{1,5}")).stream()
         .flatMap(size -> Stream.of(size.split(" ")))

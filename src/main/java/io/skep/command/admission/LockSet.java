@@ -6,7 +6,7 @@ import java.util.TreeMap;
 /** Collects a command's locks, which hold off conflicting commands. Users see the locks' names. */
 final class LockSet {
   private final String objectId;
-  private final Map<String, String> modes = new TreeMap<>(); // by the name of the lock
+  private final Map<String, String> modes = new TreeMap<>(); // mode by lock name
 
   LockSet(String objectId) {
     this.objectId = objectId;
@@ -18,7 +18,7 @@ final class LockSet {
     return this;
   }
 
-  /** Adds a lock that commands share if they take it in the same mode. */
+  /** Adds a lock that commands share if they take it in one mode. Two modes make it exclusive. */
   LockSet shared(String name, String mode) {
     modes.merge(name, mode, (one, other) -> one.equals(other) ? one : objectId);
     return this;

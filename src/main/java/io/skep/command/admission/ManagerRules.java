@@ -43,6 +43,7 @@ public final class ManagerRules {
       return Optional.of(new LastManager());
     }
     // A node that was just demoted is still a member of the Raft group, but must not count.
+    // isHeldBy(): whether a majority of the managers that pass the test are responding.
     boolean keepsQuorum =
         quorum.isHeldBy(
             each -> !each.equals(id) && view.node(each).map(ManagerRules::isManager).orElse(true));

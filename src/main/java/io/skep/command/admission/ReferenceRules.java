@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the secrets and configs that a service refers to. */
+/** Checks that the secrets and configs that a service refers to exist, and locks them. */
 final class ReferenceRules {
   private ReferenceRules() {}
 

@@ -37,12 +37,13 @@ public final class StorageFormatRules {
         && !view.supports(Feature.ADOPTED_DEFAULTS)) {
       return Optional.of(Feature.ADOPTED_DEFAULTS.unsupportedRejection());
     }
-    if (command instanceof CreatePayload create
+    if (command instanceof CreatePayload create // a secret or config
         && create.spec().hasDriver()
         && !view.supports(Feature.SECRET_DRIVERS)) {
       return Optional.of(Feature.SECRET_DRIVERS.unsupportedRejection());
     }
     if (command instanceof ClusterCommand.UpdateSwarm update
+        // The data policy says when a replica may leave the node that has its local volumes.
         && !DataPolicy.ofSwarm(update.spec().labels()).equals(DataPolicy.DEFAULT)
         && !view.supports(Feature.DEFAULT_DATA_POLICY)) {
       return Optional.of(Feature.DEFAULT_DATA_POLICY.unsupportedRejection());
@@ -78,7 +79,7 @@ public final class StorageFormatRules {
   public static List<String> inactiveFeatureNotices(SwarmView view) {
     return Stream.of(Feature.EXEC_RECORDS, Feature.ENDING_APPROVALS, Feature.RETENTION)
         .filter(feature -> view.cluster() != null && !view.supports(feature))
-        // Approvals matter only if access control is on.
+        // ENDING_APPROVALS (using up a second user's consent) needs access control, which has a CA.
         .filter(feature -> feature != Feature.ENDING_APPROVALS || view.policy().ca() != null)
         .filter(feature -> feature != Feature.RETENTION || staysDowngradable(view))
         .map(feature -> "Until you run 'skep upgrade finish', " + feature.behaviorWithout() + ".")

@@ -13,10 +13,9 @@ import java.util.stream.Collectors;
  * unmount. {@link VolumeRules} then checks that no known task loses its access.
  */
 public sealed interface VolumeRelease {
-  /** The attachments to end; not empty. */
+  /** The attachments (each the volume's presence on one node) to end; not empty. */
   record Planned(List<Attachment> attachments) implements VolumeRelease {}
 
-  /** Why no attachment can be ended. */
   record Refused(String message) implements VolumeRelease {}
 
   /**
@@ -34,6 +33,7 @@ public sealed interface VolumeRelease {
             .filter(each -> view.node(each.node()).map(it -> it.value().isDown()).orElse(true))
             .toList();
     // Prefers down nodes, because a host that has rejoined has the same name as its old node.
+    // unmountingNode() is present if the host has rejoined, and so can unmount the volume itself.
     List<Attachment> selected =
         node.isEmpty()
             ? onDownNodes.stream()
@@ -59,6 +59,7 @@ public sealed interface VolumeRelease {
                       .map(each -> each.node().value())
                       .collect(Collectors.joining(", "))));
     }
+    // In the phases after UNMOUNTING, the driver is already detaching the volume.
     List<Attachment> releasable =
         selected.stream()
             .filter(

@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Opens a manager's stores besides the event journal: the keys that encrypt secrets, snapshots of
- * the swarm state ("view checkpoints"), and the Merkle tree over the events.
+ * Opens a manager's stores besides the event journal: the keys that encrypt secrets and configs
+ * (the "secret box"; a removed object's key is destroyed), snapshots of the swarm state ("view
+ * checkpoints"), and the Merkle tree over the events.
  */
 final class ManagerFiles {
   private ManagerFiles() {}

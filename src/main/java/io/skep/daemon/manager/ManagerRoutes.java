@@ -44,6 +44,7 @@ record ManagerRoutes(
       AgentRequests agentRequests,
       FailedTaskOutput failedTaskOutput) {
     SwarmJournal journal = system.journal();
+    // The lambda tells whether this manager's state is current enough to answer joining nodes.
     SwarmJoinService joinService =
         new SwarmJoinService(
             system,
@@ -55,6 +56,7 @@ record ManagerRoutes(
                 context.clock()),
             context.clock(),
             ids);
+    // If the leader cannot renew this manager's certificate, the manager signs it itself.
     connections.setFallbackIssuer(
         request ->
             system
@@ -63,7 +65,7 @@ record ManagerRoutes(
                 .thenComposeAsync(
                     _ -> joinService.renewOwnCertificate(context.state().nodeId(), request),
                     diskExecutor));
-    AbandonedRequests abandoned = new AbandonedRequests();
+    AbandonedRequests abandoned = new AbandonedRequests(); // requests whose clients left
     return JoinRoutes.of(joinService, context.client())
         .and(SessionRoutes.of(node.actors(), sessions, agentRequests.logs()))
         .and(tunnels.routes())

@@ -48,7 +48,7 @@ final class ViewFeed implements EventListener {
     }
     for (StoredEvent event : events) {
       if (event.persistenceId().equals(TermOpened.PERSISTENCE_ID)) {
-        elections.recordTermStart(event.writtenAt());
+        elections.recordTermStart(event.writtenAt()); // a new Raft term
       }
     }
   }

@@ -18,10 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks up manager addresses in the discovery services configured in {@code skep.discovery}, to
- * join a swarm or to find its managers again.
- */
+/** Asks the services in {@code skep.discovery} for managers, to join or to find them again. */
 public final class ManagerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerDiscovery.class);
   private static final Executor AFTER_COOLDOWN =

@@ -90,7 +90,7 @@ public final class ActivatedSocket {
    */
   private static @Nullable Channel preservingOutput(Step step) throws IOException {
     try (SystemCalls kernel = new SystemCalls()) {
-      long out = kernel.open(Call.DUP, 1);
+      long out = kernel.open(Call.DUP, 1); // open() also closes the descriptor later
       long err = kernel.open(Call.DUP, 2);
       try {
         return step.run(kernel);

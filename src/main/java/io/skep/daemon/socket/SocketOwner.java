@@ -26,7 +26,7 @@ record SocketOwner(Principal client, @Nullable String role, String credential) {
   private static final String ROLE_LABEL = "io.skep.passed.role";
   private static final String SOCKET_FILE = "task.sock";
 
-  /** Returns the owner of the passed socket of an entry in the engine's container list. */
+  /** Returns the owner of a container's passed socket, given its entry in the engine's list. */
   static Optional<SocketOwner> of(JsonNode container) {
     JsonNode labels = container.path("Labels");
     Principal task = Principal.task(labels.path(TASK_LABEL).asText());

@@ -13,10 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How many nodes are {@code available} (ready and active), and how many of these are {@code
- * matching}: they meet all placement constraints of a spec.
- */
+/** How many nodes are available (ready and active), and how many of these meet all constraints. */
 public record ConstraintMatches(int available, int matching, List<Match> constraints) {
   /** A constraint as written, and how many available and unavailable nodes meet it. */
   public record Match(String constraint, int available, int unavailable) {}

@@ -44,6 +44,7 @@ public record JobRun(
             .toList();
     List<Task> tasks = entries.stream().map(SlotHistory.Entry::task).toList();
     List<Task> failed = tasks.stream().filter(task -> task.hasFailed(job.spec())).toList();
+    // IDLE is the health state of a job that has completed.
     String state =
         health.verdict().state() == HealthVerdict.State.IDLE
             ? "completed"

@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds to a {@code skep why} answer why a deployment failed or what it waits for. */
+/**
+ * Adds to a {@code skep why} answer why a deployment failed or what it waits for. A deployment has
+ * one step for each object that it changes; an image step copies an image to nodes. Canaries are an
+ * update's first tasks, and {@code skep promote} continues the update after them.
+ */
 record DeploymentDiagnosis(WhyContext context) {
   private static final int MAX_NAMES = 8;
 

@@ -14,8 +14,8 @@ public sealed interface SubscriptionCommand {
       implements SubscriptionCommand {}
 
   /**
-   * Confirms receipt of all events up to this index; a lower one than before has no effect. If
-   * {@code unbatched}, it is stored before the reply, together with all earlier ones.
+   * Confirms receipt of all events up to this index; a lower index than before has no effect. If
+   * {@code unbatched}, this and all earlier acknowledgements are stored before the reply.
    */
   record Acknowledge(long index, boolean unbatched) implements SubscriptionCommand {}
 

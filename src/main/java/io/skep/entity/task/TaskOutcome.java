@@ -31,7 +31,7 @@ public enum TaskOutcome {
 
   public static TaskOutcome of(TaskStatus status) {
     String message = status.message();
-    // The task was cut short from outside.
+    // This message marks a task that was cut short from outside; the state tells by what.
     boolean interrupted = TaskStatus.INTERRUPTED.equals(message);
     boolean evicted =
         TaskStatus.EVICTED.equals(message) || TaskStatus.VOLUME_DRAINED.equals(message);

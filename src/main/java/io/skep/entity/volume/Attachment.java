@@ -25,7 +25,7 @@ public record Attachment(
     List<Grant> grants,
     boolean presumed) {
 
-  /** A node, with what is still needed after its removal. {@code driverId} is its CSI node ID. */
+  /** A node, with the facts still needed after its removal. {@code driverId} is its CSI node ID. */
   public record Host(NodeId node, String hostname, String driverId) {
     /** Whether both are the same machine, which gets a new node id each time it joins a swarm. */
     public boolean sameMachine(Host other) {

@@ -19,7 +19,7 @@ public final class CassandraJournalExtension implements Extension {
 
   private final ExtendedActorSystem system;
   private @Nullable CassandraJournal journal;
-  private volatile String connectError = "no answer yet";
+  private volatile String connectError = "no answer yet"; // why Cassandra is unreachable
 
   private CassandraJournalExtension(ExtendedActorSystem system) {
     this.system = system;

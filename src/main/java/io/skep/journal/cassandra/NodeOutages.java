@@ -53,7 +53,6 @@ final class NodeOutages extends NodeStateListenerBase {
   @Override
   public void close() {}
 
-  /** The address of a node, for messages. */
   static String address(Node node) {
     var socket = (InetSocketAddress) node.getEndPoint().resolve();
     var host =

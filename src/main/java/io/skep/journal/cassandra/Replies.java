@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 final class Replies {
   private Replies() {}
 
-  /** Returns the result, or throws the driver's exception like a blocking call. */
+  /** Returns the result, or throws the driver's exception as a blocking call would. */
   static <T> T await(CompletionStage<T> reply) {
     try {
       return reply.toCompletableFuture().get();

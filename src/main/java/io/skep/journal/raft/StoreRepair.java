@@ -18,7 +18,6 @@ public final class StoreRepair {
 
   private StoreRepair() {}
 
-  /** Opens the store. A corrupt store is moved aside and replaced with an empty one. */
   static EventStore open(RaftJournalConfig config) throws IOException {
     try {
       return EventStore.open(config.storeDir());

@@ -24,7 +24,6 @@ public enum PullFailure {
   private static final Pattern NOT_FOUND =
       Pattern.compile("(?i)not found|manifest unknown|name unknown|no matching manifest");
 
-  /** Whether other credentials may help. */
   public boolean mayBeAuthError() {
     return this == LOGIN_REFUSED || this == LOGIN_REFUSED_OR_MISSING;
   }

@@ -28,10 +28,7 @@ public final class AddressText {
         .orElse(host);
   }
 
-  /**
-   * Strips the zone from an IPv6 address, because it means nothing on another machine. A link-local
-   * address keeps its zone, because it is unusable without.
-   */
+  /** Strips an IPv6 zone, which means nothing on other hosts, unless the address is link-local. */
   public static String withoutZone(String host) {
     String plain = host.replaceFirst("%.*", "");
     return parse(plain).filter(it -> !it.isLinkLocalAddress()).isPresent() ? plain : host;

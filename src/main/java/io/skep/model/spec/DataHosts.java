@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * The service label that says which hosts have volume data from before this swarm: {@code HOST} for
- * all slots, or {@code 1=HOST,2=HOST}. A host is given by its hostname or its node ID.
+ * all slots (replicas), or {@code 1=HOST,2=HOST}. A host is given by its hostname or its node ID.
  */
 public final class DataHosts {
   public static final String LABEL = "io.skep.data.on";

@@ -14,17 +14,17 @@ public record UpdateStatus(
   /** The stored message when a deployment is rolled back. */
   public static final String DEPLOYMENT_ROLLED_BACK = "deployment taken back";
 
-  /** The rollback message of a Compose service that had completed, and so is not run again. */
+  /** The rollback message of a Compose service that had run to completion, so is not run again. */
   public static final String DONE_BEFORE_ROLLBACK =
       "deployment taken back; it had completed before";
 
   /** The rollback message of a Compose service that had failed; the next deployment starts it. */
   public static final String FAILED_BEFORE_ROLLBACK = "deployment taken back; it had failed before";
 
-  /** The message prefix of a rollback after canaries have failed. */
+  /** The message prefix of a rollback after the canaries (an update's trial tasks) have failed. */
   public static final String CANARIES_ROLLED_BACK = "canaries taken back: ";
 
-  /** The prefix of the reason if an update failed for its image before it replaced any task. */
+  /** The reason's prefix if an update could not get its image, and so replaced no task. */
   public static final String MISSING_IMAGE = "a missing image: ";
 
   /** The message of an update that has begun, as in Docker Swarm. */
@@ -45,15 +45,11 @@ public record UpdateStatus(
     return new UpdateStatus(state, startedAt, completedAt, message + IMAGE_DELIVERED);
   }
 
-  /** Returns the message for display; empty if there is none. */
   public String displayMessage() {
     return message == null ? "" : displayMessage(message);
   }
 
-  /**
-   * Rewrites a stored message for display. Its markers are removed or reworded here, because the
-   * orchestrator parses the stored form, which therefore cannot change.
-   */
+  /** Rewords a message for display. The stored form is fixed, as the orchestrator parses it. */
   public static String displayMessage(String message) {
     return message
         .replace(IMAGE_DELIVERED, "")

@@ -11,8 +11,11 @@ import io.skep.state.Versioned;
 
 /**
  * Plans the removal of a cluster (CSI) volume from nodes that no longer need it: an orderly
- * unmount, or a forced detach ("release") if the node is down or removed. A "grant" is a task's
- * right to use the volume, and the "epoch" tells successive attachments apart.
+ * unmount, or a forced detach ("release") if the node is down or removed. The volume's "users" are
+ * the tasks that were assigned it and should run, a "grant" is a task's right to use it, and the
+ * "epoch" tells successive attachments apart. The "live node" of an attachment is its node unless
+ * that is down, or else the same machine under a new node ID. Each command gets the log index of
+ * the event that caused it.
  */
 record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
   void plan(Attachment attachment) {
@@ -28,7 +31,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
     } else if (attachment.phase() == Phase.UNMOUNTING && context.liveNodeOf(attachment).isEmpty()) {
       if (context.autoDetachTime(attachment).filter(builder::isDueOrWakeAt).isPresent()) {
         String why = context.node(node).isPresent() ? "the node is down" : "the node was removed";
-        // false: the driver must detach it
+        // withoutDriver is false: the CSI driver must detach the volume.
         VolumeEvent.VolumeReleased released = new VolumeEvent.VolumeReleased(node, why, false);
         builder.add(
             context, new VolumeCommand.ForceDetach(attachment.epoch(), released), causeIndex);
@@ -36,7 +39,7 @@ record AttachmentPlan(VolumeContext context, VolumePlanBuilder builder) {
     } else if (!attachment.mayHaveAccess()
         && context.node(node).isEmpty()
         && context.liveNodeOf(attachment).isEmpty()) {
-      builder.add(context, new VolumeCommand.ForgetNode(node), causeIndex);
+      builder.add(context, new VolumeCommand.ForgetNode(node), causeIndex); // drops its stale mount
     }
   }
 

@@ -50,7 +50,7 @@ record MemberLifeCycle(RaftServer.Division member) {
         return;
       }
     }
-    voteHandler.run(); // Without the lock: may wait for the election timer, which takes it.
+    voteHandler.run(); // Unlocked: it may wait for the election timer, which takes the lock.
   }
 
   /** Ratis votes only in the state {@code RUNNING}, so this enters that state temporarily. */

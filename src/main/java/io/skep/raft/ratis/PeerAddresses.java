@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the addresses that this Raft member uses for the others. Ratis would otherwise use the
- * first address that it saw of each until the process ends, even after a new one is committed.
+ * Updates the addresses that this Raft member uses for the others. Ratis would otherwise keep each
+ * member's first address until the process ends, even after a new address is committed.
  */
 public final class PeerAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);
@@ -58,6 +58,7 @@ public final class PeerAddresses {
   }
 
   private void replaceAddress(RaftPeer member) {
+    // without Skep's wrapper
     if (JointElections.unwrappedRpc(server) instanceof RaftServerRpcWithProxy<?, ?> rpc) {
       PeerProxyMap<?> proxies = rpc.getProxies();
       try {

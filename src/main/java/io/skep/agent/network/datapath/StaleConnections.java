@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Flushes stale conntrack entries in containers on a background thread. To list one namespace's
- * entries the kernel walks the table of all, which takes milliseconds per container. So nothing
- * waits for that, and requests that queue up in the meantime share one walk. Thread-safe.
+ * entries, the kernel walks the table of all namespaces, which takes milliseconds per container. So
+ * no caller waits, and requests that queue up in the meantime share one walk. Thread-safe.
  */
 public final class StaleConnections {
   private static final Executor FLUSH_THREAD =
@@ -27,7 +27,7 @@ public final class StaleConnections {
 
   private final Map<Long, List<Map<InetAddress, FlushScope>>> pending = new HashMap<>();
 
-  /** Schedules a flush, by server address, in the network namespace of a process. */
+  /** Schedules a flush in a process's network namespace; {@code stale} is by server address. */
   synchronized void add(long pid, Map<InetAddress, FlushScope> stale) {
     if (stale.isEmpty()) {
       return;
@@ -38,7 +38,6 @@ public final class StaleConnections {
     pending.computeIfAbsent(pid, key -> new ArrayList<>()).add(stale);
   }
 
-  /** Flushes the matching entries in the network namespace of a process after a delay. */
   public static void flushAfter(Duration delay, long pid, Predicate<Connection> filter) {
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, FLUSH_THREAD)
         .execute(() -> TrackedConnections.flush(pid, filter));

@@ -33,7 +33,7 @@ public record Sysctl(String file, String value) {
     return MeshAddresses.BRIDGES.stream().anyMatch(bridge -> file.contains("/" + bridge + "/"));
   }
 
-  /** Sets it on the host. Saves a bridge's old value, because the bridge may outlast the swarm. */
+  /** Sets it on the host. First saves a bridge's old value, as bridges may outlast the swarm. */
   void write() throws IOException {
     if (isBridgeSysctl()) {
       HostSysctls.saveOriginal(file);
@@ -41,7 +41,6 @@ public record Sysctl(String file, String value) {
     HostSysctls.write(file, value);
   }
 
-  /** Sets it in the network namespace of a process. */
   public void writeIn(long pid) throws IOException {
     ContainerSockets.open(
         pid,

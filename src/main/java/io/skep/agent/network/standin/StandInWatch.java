@@ -23,7 +23,7 @@ public final class StandInWatch {
 
   /**
    * Watches on a background thread until this process exits. {@code dnsRules} redirect each
-   * container's DNS queries, by PID; {@code updateDns} is called when the failures change.
+   * container's DNS queries, by PID; {@code updateDns} is called when the ended tasks change.
    */
   public static void start(
       WatchedTasks tasks, Map<Long, List<String>> dnsRules, Consumer<Endpoints> updateDns) {
@@ -34,10 +34,12 @@ public final class StandInWatch {
       WatchedTasks tasks, Map<Long, List<String>> dnsRules, Consumer<Endpoints> updateDns) {
     try {
       StandInState saved = StandInState.read();
+      // Take the leader's last state, and drop the nodes that lack this node's IP version.
       NetworkState leaderState = NetworkState.NONE.with(saved.swarm());
       NetworkState state =
           leaderState.node(saved.self()).map(leaderState::reachableFrom).orElse(leaderState);
       StandInRules rules = new StandInRules(saved, state, dnsRules);
+      // Asks the other nodes which tasks have ended; "false": a silent host never counts as dead.
       PeerProbes peers =
           new PeerProbes(saved.self(), new UdpTaskProber(System::nanoTime), _ -> false);
       DetectedFailures applied = DetectedFailures.NONE;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 record StackOrder(Map<String, List<Dependency>> dependencies) {
   static final StackOrder NONE = new StackOrder(Map.of());
 
-  /** Reads the order; empty if the history has no such deployment. */
+  /** Reads the newest such deployment that was not rolled back; empty if there is none. */
   static Optional<StackOrder> of(SwarmView view, String stack, PlanningHistory history) {
     return view
         .shared()
@@ -43,7 +43,7 @@ record StackOrder(Map<String, List<Dependency>> dependencies) {
     return dependencies.getOrDefault(service, List.of());
   }
 
-  /** Returns the service's selected dependencies, also through unselected services. */
+  /** Returns the selected services that this one depends on, directly or via unselected ones. */
   List<Dependency> dependenciesAmong(Predicate<String> isSelected, String service) {
     Set<Dependency> found = new LinkedHashSet<>();
     Set<String> visited = new HashSet<>();
