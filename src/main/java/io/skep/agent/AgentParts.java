@@ -21,7 +21,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of the Skep daemon with which a node's {@link Agent} runs its tasks.
+ * The parts of the Skep daemon with which a node's {@link Agent} runs its tasks. Transfers copy
+ * images and volumes between nodes; expected volumes are those that this node should have.
  *
  * @param networks is not closed by the agent
  * @param apiSockets serves the API to tasks; null if the Docker Engine cannot mount files of this

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** A context that creates {@link RevocableSslEngine}s. It does not support sockets. */
+/** Creates TLS engines that work only while the peer's identity is allowed. No sockets. */
 final class RevocableSslContext extends SSLContext {
   RevocableSslContext(SSLContext context, Predicate<Identity> allowed) {
     super(new Spi(context, allowed), context.getProvider(), context.getProtocol());

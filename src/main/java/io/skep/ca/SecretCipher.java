@@ -48,9 +48,7 @@ public final class SecretCipher {
     }
   }
 
-  /**
-   * Like {@link #encrypt(String)}, but streams a text in chunks, so that it is never copied whole.
-   */
+  /** Like {@link #encrypt(String)}, but streams the text, so that it is never copied whole. */
   void encrypt(Iterator<byte[]> chunks, OutputStream file) throws IOException {
     try (OutputStream out = Base64.getEncoder().wrap(file)) {
       Cipher cipher = withNewNonce();

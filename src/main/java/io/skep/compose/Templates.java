@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Escapes the strings of a Compose service so that nodes do not expand them as Swarm templates.
- * Compose has no templates, and programs often receive their own in environment variables.
+ * Compose has no templates, and programs often get Go templates of their own in variables.
  */
 record Templates(Project project, Value service) {
   private static final String ESCAPED_BRACES = "{{\"{{\"}}";
@@ -36,7 +36,7 @@ record Templates(Project project, Value service) {
 
   Mount escapeMount(Mount mount) {
     VolumeOptions volume = mount.volumeOptions();
-    LogDriver driver = volume == null ? null : volume.driverConfig();
+    LogDriver driver = volume == null ? null : volume.driverConfig(); // the volume's driver
     return new Mount(
         mount.type(),
         escapeMountField(mount.source()),

@@ -33,7 +33,7 @@ final class NodeDownLimiter {
     markedDown.remove(node);
   }
 
-  /** Returns the timed-out nodes that may be marked down now. The silent ones include them. */
+  /** Returns the timed-out nodes to mark down now. Silent: no heartbeats, timed out or not. */
   List<NodeId> admit(List<NodeId> timedOut, int silentCount, int notDownCount, long now) {
     if (silentCount == 0) {
       markedDown.clear();

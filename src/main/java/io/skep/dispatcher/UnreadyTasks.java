@@ -49,6 +49,7 @@ final class UnreadyTasks {
         .anyMatch(ComposeService::hasComposeBehaviour);
   }
 
+  /** Whether a Compose-style task should run and has a live process, but is not healthy. */
   private static boolean isUnready(Task task) {
     ContainerStatus container = task.status().containerStatus();
     return task.isRunnable()

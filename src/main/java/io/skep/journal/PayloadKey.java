@@ -1,9 +1,6 @@
 package io.skep.journal;
 
-/**
- * The key that encrypts the payloads of events. All managers of a swarm share it, so that each can
- * read what another has written.
- */
+/** The key that encrypts event payloads. All managers share it, to read each other's events. */
 public final class PayloadKey {
   public static final int BYTES = 32;
 

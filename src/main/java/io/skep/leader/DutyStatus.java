@@ -7,11 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of one control loop (duty) of the leader in the current term.
+ * The health of one control loop (duty) of the leader in the current term. It is running, waiting
+ * for something outside the swarm, or failing repeatedly; it is restarted after each failure.
  *
- * @param state {@code running}, {@code waiting} for something outside the swarm, or {@code failing}
- *     repeatedly
- * @param failures how often the duty has failed and been restarted
  * @param detail what the duty is waiting for, or else its last failure; null if there is neither
  */
 public record DutyStatus(

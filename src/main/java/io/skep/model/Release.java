@@ -10,9 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A version of Skep. Storage formats are described in {@code docs/dev/storage-format.md}.
- *
- * @param format the newest storage format of events that the release can read; starts at 1
+ * A version of Skep, with the newest storage format of events that it can read. Formats are
+ * numbered from 1, and described in {@code docs/dev/storage-format.md}.
  */
 public record Release(String version, int format) {
   /** The last release that did not report its version to other nodes. */

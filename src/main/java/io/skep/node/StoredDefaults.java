@@ -8,8 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Caches on disk which release's default behavior the swarm uses, as the managers last reported it,
- * for a node that has no copy of the swarm's state. A release is named by its storage format.
+ * Caches on disk which Skep release's default behavior the swarm uses, as the managers last
+ * reported it, for a node that has no copy of the swarm's state. A release is identified by the
+ * number of its storage format.
  */
 public final class StoredDefaults {
   private final Path file;

@@ -39,8 +39,8 @@ public record NextImage(String image, List<NodeId> nodes) {
         || template == null
         || image == null
         || !mayPrePull(template, image)
-        || PinnedImage.of(image).isPresent() // such an image is in no registry
-        || service.hasNoOpenUpdate()
+        || PinnedImage.of(image).isPresent() // deployed by ID, in no registry
+        || service.hasNoOpenUpdate() // none is running or paused
         || service.hasPausedUpdate()) {
       return Optional.empty();
     }
@@ -66,11 +66,11 @@ public record NextImage(String image, List<NodeId> nodes) {
     return Optional.of(new NextImage(image, nodes));
   }
 
-  /** A tag is pre-pulled only under ALWAYS, as pulling it would replace the node's own image. */
+  /** A tag without a digest needs ALWAYS, as pulling it would replace the node's own image. */
   private static boolean mayPrePull(TaskSpec template, String image) {
     return switch (PullPolicy.of(template).orElse(PullPolicy.ALWAYS)) {
       case ALWAYS -> true;
-      // TAKEN_OVER is MISSING for a former Compose project
+      // TAKEN_OVER: like MISSING, for a service that has replaced Compose containers
       case MISSING, TAKEN_OVER -> image.contains("@");
       case NEVER -> false;
     };
@@ -80,7 +80,7 @@ public record NextImage(String image, List<NodeId> nodes) {
     return view.node(id)
         .map(Versioned::value)
         .filter(node -> node.isReady() && node.isActive())
-        // false: ignores conditions that affect only networks
+        // false: ignores the node's problems that block only tasks with networks
         .filter(node -> BlockedNodes.preventingStart(node, false).findAny().isEmpty())
         .filter(node -> Eligibility.meetsConstraints(id, node, template.placement()))
         .isPresent();

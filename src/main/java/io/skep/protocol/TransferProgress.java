@@ -7,7 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the progress of the node-to-node transfers that this manager runs as the leader. The
- * {@link Cargo} is an image or volumes; its destination is their key on the receiver. Thread-safe.
+ * {@link Cargo} is what is sent, an image or volumes; its destination identifies it on the
+ * receiver. Thread-safe.
  */
 public final class TransferProgress {
   private final Map<Key, Progress> transfers = new ConcurrentHashMap<>();

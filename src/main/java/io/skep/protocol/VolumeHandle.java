@@ -7,10 +7,8 @@ import io.skep.model.volume.VolumeInfo;
 import java.util.Map;
 
 /**
- * The arguments that identify an existing cluster volume to its driver (a CSI plugin).
- *
- * @param publishContext what the driver returned when it attached the volume to the node
- * @param secrets the driver's credentials; never stored
+ * The arguments that identify an existing cluster volume to its driver (a CSI plugin), including
+ * the CSI publish context from attaching it to the node. The driver's secrets are never stored.
  */
 public record VolumeHandle(
     VolumeId id,

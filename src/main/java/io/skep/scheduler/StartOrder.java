@@ -44,7 +44,7 @@ final class StartOrder {
         .filter(_ -> tasks(id).stream().noneMatch(task -> task.state().isAfter(TaskState.PENDING)));
   }
 
-  /** Whether all replicas are serving. A job always counts as up, because it serves nobody. */
+  /** Whether all replicas run and are healthy. A job counts as up, because it serves nobody. */
   private boolean isUp(ServiceId id) {
     ServiceSpec spec = view.service(id).orElseThrow().value().spec();
     List<Task> tasks = tasks(id);

@@ -31,10 +31,7 @@ final class Timeouts {
         .withIdleTimeout(settings.idleTimeout());
   }
 
-  /**
-   * Uses a short backoff, so that a restarted peer is reached quickly, and no automatic retries,
-   * since requests may not be idempotent.
-   */
+  /** Backs off briefly, to reach a restarted peer soon. No retries: calls may not be idempotent. */
   static ConnectionPoolSettings pool(ClassicActorSystemProvider system, ControlSettings settings) {
     return ConnectionPoolSettings.create(system.classicSystem())
         .withMaxRetries(0)

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeSender implements Closeable {
   /**
-   * The parameters of one pass.
+   * The parameters of one pass. {@code idMapping} translates user and group IDs.
    *
    * @param isFinal whether the tree no longer changes and the copy must be exact; a change is an
    *     error
@@ -50,7 +50,7 @@ public final class TreeSender implements Closeable {
     DataInputStream in = new DataInputStream(from);
     DataOutputStream out = new DataOutputStream(to);
     long previousId = previousPassId;
-    long passId = ThreadLocalRandom.current().nextLong() | 1;
+    long passId = ThreadLocalRandom.current().nextLong() | 1; // never 0, which means none
     previousPassId = 0;
     try (Syscalls kernel = new Syscalls();
         Directory root = Directory.open(kernel, pass.root())) {
@@ -74,7 +74,7 @@ public final class TreeSender implements Closeable {
       Index newIndex = new Index(scratchDir);
       index = newIndex;
       try (previousIndex;
-          // IDs of the receiver's reusable hard links.
+          // The receiver's spare hard links (its pool) that this pass has reused.
           DiskMap claimedPoolIds = new DiskMap(scratchDir);
           ContentSender content = new ContentSender(pass, stamps, lists, out)) {
         FileSender files = new FileSender(previousIndex, newIndex, claimedPoolIds, content, out);

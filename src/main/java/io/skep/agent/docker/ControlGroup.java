@@ -47,6 +47,7 @@ record ControlGroup(Path cpu, Path memory, boolean cgroupV2) {
     long inactive =
         readNumber(
             memory.resolve("memory.stat"), cgroupV2 ? "inactive_file " : "total_inactive_file ");
+    // false: not from the API
     return new ContainerUsage(cpuNanos, Math.max(0, used - inactive), false);
   }
 

@@ -51,9 +51,7 @@ final class NetworkedContainers {
     return found;
   }
 
-  /**
-   * Lists all containers, keyed both by ID and by their {@link TaskLabels#STANDALONE_KEY} label.
-   */
+  /** Lists all containers, keyed both by ID and by the label that identifies a standalone one. */
   Map<String, NetworkEngine.ListedContainer> all() {
     Map<String, NetworkEngine.ListedContainer> found = new HashMap<>();
     for (JsonNode each : api.get("/containers/json", QueryString.of("all", 1))) {

@@ -55,7 +55,7 @@ record WrittenFilesReader(EngineApi api) {
     return ChangedFiles.of(
         id,
         api.get("/containers/" + id + "/changes", QueryString.NONE).findValuesAsText("Path"),
-        Stream.concat(
+        Stream.concat( // the mount points, whose files do not count
                 container.path("Mounts").findValuesAsText("Destination").stream(),
                 container.at("/HostConfig/Tmpfs").propertyStream().map(Map.Entry::getKey))
             .toList());

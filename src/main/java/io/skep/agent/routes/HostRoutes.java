@@ -31,7 +31,7 @@ public final class HostRoutes {
   private static final int MAX_TABLE_BYTES = 1 << 16;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-  private final RouteDamper damper = new RouteDamper();
+  private final RouteDamper damper = new RouteDamper(); // rate-limits reported changes
   private final long startNanos = System.nanoTime();
 
   /** Returns the routes to report; the supplier fetches Docker's {@code GET /networks}. */

@@ -25,7 +25,7 @@ final class JitteredBackoff {
   private final RandomGenerator random;
   private int failures;
 
-  /** Whether the last session ran at the normal pace, as those of small swarms do. */
+  /** Whether the last session ran at the normal pace (factor 1), as those of small swarms do. */
   private boolean isSmallSwarm;
 
   JitteredBackoff(Duration initialDelay, Duration maxDelay, RandomGenerator random) {

@@ -21,7 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Determines the permissions for requests about a container, and for {@code skep run}. */
+/**
+ * Determines the permissions (actions) that a request about a container, or {@code skep run},
+ * needs. The description is shown to a second user if the request needs approval, and the approval
+ * holds only for the same approval key. The context's rule is that of the request's route, and its
+ * container is null unless it is a task's.
+ */
 final class ContainerAccessRequests {
   private ContainerAccessRequests() {}
 

@@ -37,10 +37,7 @@ public final class HistoryErrors {
     }
   }
 
-  /**
-   * Returns the 404 for an object without events. If history was removed, the message adds that the
-   * object may have existed before the horizon.
-   */
+  /** Returns the 404 for an object without events, noting if it may be in removed history. */
   public static ApiException notFound(SwarmView current, String message) {
     Horizon horizon = current.horizon();
     return new ApiException(

@@ -5,10 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An error response: an HTTP status and the message for the client. It has no stack trace, because
- * it describes a refused request and not a bug.
- */
+/** An HTTP error status and a message for the client. Has no stack trace, as it is not a bug. */
 public final class ApiException extends RuntimeException {
 
   private final int status;

@@ -30,7 +30,7 @@ public final class SecretKind implements PayloadKind<SecretId> {
   }
 
   @Override
-  public String goTypeName() {
+  public String goTypeName() { // as in Docker's error messages
     return "SecretSpec";
   }
 

@@ -18,7 +18,7 @@ import java.util.List;
 final class UndoWriterCheck {
   private UndoWriterCheck() {}
 
-  /** Returns the plan with added conflicts and notes about the services the client may read. */
+  /** Adds conflicts and notes to the plan. The view has only the services the client may read. */
   static UndoPlan withSecondWriters(UndoPlan plan, SwarmView readable) {
     List<String> conflicts = new ArrayList<>(plan.conflicts());
     List<String> notes = new ArrayList<>(plan.notes());
@@ -31,6 +31,7 @@ final class UndoWriterCheck {
     return new UndoPlan(plan.steps(), conflicts, notes);
   }
 
+  /** Converts to a deployment's step, without the logins, revisions and dependencies. */
   private static ServiceStep toServiceStep(UndoPlan.Step step, SwarmView view) {
     ServiceId id = new ServiceId(step.id());
     return new ServiceStep(

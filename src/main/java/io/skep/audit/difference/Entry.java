@@ -17,6 +17,7 @@ record Entry(String title, List<String> identities, JsonNode otherFields) {
 
   static Entry of(String listField, JsonNode entry, UnaryOperator<String> networkNameById) {
     if (!entry.isObject()) {
+      // words: the array's strings
       String text = entry.isArray() ? String.join("=", Fields.words(entry)) : entry.asText();
       String identity =
           switch (listField) {

@@ -50,7 +50,8 @@ record SlotStates(long running, List<TaskId> missing) {
 
   private static boolean isMissing(SwarmView view, Task task) {
     return switch (task.outcome()) {
-      case NOT_ENDED -> task.isWanted() || downNodeOf(view, task).isPresent();
+      case NOT_ENDED -> task.isWanted() || downNodeOf(view, task).isPresent(); // wanted: should run
+      // WITHDRAWN: the leader ended the task before it started.
       case CRASHED, REJECTED, EVICTED, INTERRUPTED, WITHDRAWN, NODE_LOST -> true;
       case COMPLETED, VOLUME_LOST, STOPPED -> false;
     };

@@ -12,8 +12,7 @@ import java.time.Instant;
 
 /**
  * An event as a row of the audit trail in Cassandra; {@code trail.cql} describes the columns.
- *
- * @param request the ID of the request that caused the event; empty if no longer known
+ * {@code request} is the ID of the request that caused the event; empty if no longer known.
  */
 record TrailRow(
     long index,

@@ -22,7 +22,7 @@ final class SpecMerge {
     return List.copyOf(conflicts);
   }
 
-  /** Reverts the change from {@code old} to {@code changed}, except in {@link #conflicts}. */
+  /** Reverts the change from {@code before} to {@code after}, except in {@link #conflicts}. */
   Record revert(Record current, Record old, Record changed) {
     JsonNode merged =
         revert("", SpecJson.tree(current), SpecJson.tree(old), SpecJson.tree(changed));

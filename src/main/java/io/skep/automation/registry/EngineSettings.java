@@ -61,10 +61,7 @@ record EngineSettings(
     }
   }
 
-  /**
-   * Returns a registry's possible URLs, in the order in which to try them. Plain HTTP comes first
-   * on loopback, where it is common and nobody can eavesdrop.
-   */
+  /** Returns the URLs to try, in order. HTTP is first on loopback, where it is common and safe. */
   List<URI> candidateUrls(String registry) {
     URI secured = parseUrl("https://" + registry).orElse(null);
     if (secured == null || !isInsecure(secured)) {

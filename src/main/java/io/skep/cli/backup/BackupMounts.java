@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public record BackupMounts(Path file) {
   private static final int MAX_DIRECTORIES = 100;
 
-  /** Returns the record in the current user's XDG state directory. */
+  /** Returns the instance whose file is in the current user's XDG state directory. */
   public static BackupMounts ofUser() {
     String state = Objects.requireNonNullElse(System.getenv("XDG_STATE_HOME"), "");
     String home =
@@ -65,6 +65,7 @@ public record BackupMounts(Path file) {
     Path mount = mountPoint(directory);
     String entry = linePrefix(directory) + mount;
     List<String> entries = lines();
+    // the root file system cannot go away
     if (mount.getParent() == null || entries.contains(entry) || entry.lines().count() > 1) {
       return;
     }

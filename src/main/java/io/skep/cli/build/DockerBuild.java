@@ -49,6 +49,7 @@ final class DockerBuild {
     }
     arguments.addAll(List.of("--", context));
     return Stream.concat(
+            // Compose escapes $ as $$.
             Stream.of(docker), arguments.stream().map(argument -> argument.replace("$$", "$")))
         .toList();
   }

@@ -62,7 +62,7 @@ final class ParserDifferences {
     if (object.path("entrypoint").isArray()) {
       entries.add("entrypoint");
     }
-    entries.remove("name=" + key);
+    entries.remove("name=" + key); // the default name
     entries.removeIf(IGNORED_ENTRIES.asMatchPredicate());
     return entries;
   }

@@ -74,7 +74,7 @@ public abstract class OperationCommand implements Callable<Integer> {
 
   private int run(String stack, List<SelectedService> services) {
     ObjectNode body = PlainJson.MAPPER.createObjectNode();
-    if (services.stream().allMatch(SelectedService::isNamed)) { // not selected by their stack
+    if (services.stream().allMatch(SelectedService::isNamed)) { // by name, not as a whole stack
       services.stream().map(SelectedService::name).forEach(body.putArray("services")::add);
     }
     String path = "/skep/v1/stacks/" + UrlText.encode(stack) + "/" + spec.name();

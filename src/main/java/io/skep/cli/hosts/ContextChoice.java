@@ -16,8 +16,8 @@ final class ContextChoice {
   private ContextChoice() {}
 
   /**
-   * Returns the name that an option, a variable or the project's files give, even if no such
-   * context exists. Docker's current context counts only if {@code skep setup} created it.
+   * Returns the name that an option, a variable or the Compose files give, even if no such context
+   * exists. Docker's current context counts only if {@code skep setup} created it.
    */
   static Optional<String> requestedName(ApiClientOptions options) {
     DockerConfig config = DockerConfig.of(System.getenv());

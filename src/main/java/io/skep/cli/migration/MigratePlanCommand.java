@@ -35,7 +35,7 @@ final class MigratePlanCommand implements Callable<Integer> {
   }
 
   private void plan(MigratingHost host) throws IOException {
-    Optional<HostRecord> previousRecord = host.files().read(); // its migration progress
+    Optional<HostRecord> previousRecord = host.files().read(); // this host's progress
     if (previousRecord.filter(it -> it.stage() != Stage.PLANNED).isPresent()) {
       throw new CommandFailed(
           "a migration is under way on this host; go on with it, or run 'skep migrate back'");
@@ -52,14 +52,14 @@ final class MigratePlanCommand implements Callable<Integer> {
             .map(host::savedSwarmFile)
             .filter(SavedSwarmFile::exists)
             .map(SavedSwarmFile::read);
-    SavedSwarm saved = capture.read(host, previousSwarm);
+    SavedSwarm saved = capture.read(host, previousSwarm); // reuses its secrets and join tokens
     file.write(saved);
     host.files()
         .write(new HostRecord(Stage.PLANNED, file.file().toString(), host.dockerSwarm().info()));
     PlanReport report = PlanReport.of(saved, host);
     report.json().put("file", file.file().toString()).put("key", file.key().toString());
     options.api.print(spec, report.json(), out -> print(report, file, out));
-    report.failIfRefused();
+    report.failIfRefused(); // fails if the plan found something that blocks the migration
   }
 
   private static void print(PlanReport report, SavedSwarmFile file, PrintWriter out) {

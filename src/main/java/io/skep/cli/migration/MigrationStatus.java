@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reports which hosts and services of the migrated Docker Swarm are not in Skep yet. The methods
- * named {@code pending...} return a phrase that follows "Waiting for", or an empty list when done.
+ * Reports which hosts and services of the migrated Docker Swarm ({@code source}) are not yet in
+ * Skep (the target). The methods named {@code pending...} return a phrase that follows "Waiting
+ * for", or an empty list when done.
  */
 record MigrationStatus(Inventory source, ApiClient skep) {
 

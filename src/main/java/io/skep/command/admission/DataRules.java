@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class DataRules {
   private DataRules() {}
 
-  /** Requires that the storage format has volume records, and that the record is unchanged. */
+  /** Requires that the swarm supports volume records, and that the target's record is unchanged. */
   public static AdmissionRule of(DataEvent event) {
     Map<String, String> locks = // lock name to mode; different modes exclude each other
         event instanceof DataEvent.OfVolume it

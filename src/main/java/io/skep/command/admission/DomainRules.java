@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that a domain in Traefik router labels is used by one stack only. Within a stack it may
- * pass between services in any order of updates; duplicates are refused when the files are read.
+ * Ensures that a domain in Traefik router labels is used by one stack only. Within a stack, a
+ * domain may pass between services in any order of updates; duplicates within a stack are refused
+ * when its Compose files are read.
  */
 final class DomainRules {
   private DomainRules() {}

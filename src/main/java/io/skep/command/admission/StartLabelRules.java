@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the labels that delay or prevent the start of a service's tasks, as long as a manager of
- * an earlier release, which ignores them, could become the leader. They name the hosts that have
- * its data, name the services to start after, or mark it as stopped.
+ * an earlier release, which ignores them, could become the leader. The labels name the hosts that
+ * have the service's data, name the services to start after, or mark the service as stopped.
  */
 final class StartLabelRules {
   private StartLabelRules() {}
@@ -29,7 +29,7 @@ final class StartLabelRules {
   private static Optional<Rejection> checkSupported(
       SwarmView view, @Nullable Service before, ServiceSpec spec, String label, Feature feature) {
     return spec.label(label)
-        // Null until the swarm is initialized.
+        // The cluster is null until the swarm is initialized.
         .filter(_ -> view.cluster() != null && !view.supports(feature))
         .filter(_ -> before == null || !before.spec().label(label).equals(spec.label(label)))
         .map(_ -> feature.unsupportedRejection());

@@ -9,12 +9,8 @@ import io.skep.membership.GossipSettings;
 import java.time.Duration;
 
 /**
- * Settings for failure detection and for the sessions between agents and managers. Each key is
- * documented in {@code reference.conf}.
- *
- * @param failureDetector when a node counts as down, and when as up again
- * @param session the managers' side of sessions
- * @param link the agents' side of sessions
+ * Settings for failure detection and for the sessions between agents ({@code link}) and managers
+ * ({@code session}). Each key is documented in {@code reference.conf}.
  */
 public record MembershipSettings(
     GossipSettings gossip,
@@ -33,6 +29,7 @@ public record MembershipSettings(
             gossip.getDuration("forget")), // when an unreachable node is removed
         new FailureDetectorSettings(
             zeroOrAtLeast(nodes, "silent", Duration.ofSeconds(1)), // until its tasks get no traffic
+            // limits the rate of marking nodes down
             zeroOrAtLeast(nodes, "slow-interval", Duration.ofSeconds(1)),
             // How long a node that gossip cannot reach may be silent before it is down.
             nodes.getString("quiet").equals("off") ? null : nodes.getDuration("quiet"),
@@ -40,7 +37,7 @@ public record MembershipSettings(
             nodes.getDuration("flap-window"),
             nodes.getDuration("hold-first"), // how long a flapping node must stay up to be ready
             nodes.getDuration("hold-most"), // the maximum of that time
-            nodes.getDuration("restart-grace")),
+            nodes.getDuration("restart-grace")), // how long tasks stay without a daemon
         new SessionSettings(
             session.getDuration("beat"),
             session.getDuration("silence"),
@@ -48,7 +45,7 @@ public record MembershipSettings(
         new LinkSettings(
             session.getDuration("manager-silence"),
             session.getDuration("retry-first"),
-            session.getDuration("retry-most")));
+            session.getDuration("retry-most"))); // the maximum reconnect delay
   }
 
   /** Refuses tiny durations, which are probably seconds written without a unit. */

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /** A swarm node, as the checks of {@code skep health} and {@code skep doctor} see it. */
 public interface ExaminedNode {
-  SwarmState state();
+  SwarmState state(); // this node's stored membership: its role and addresses
 
   Credentials credentials();
 
@@ -37,7 +37,7 @@ public interface ExaminedNode {
   /** A message with a remedy if this host has lost its advertised address. */
   Optional<String> addressProblem();
 
-  BackupWatch backups();
+  BackupWatch backups(); // notices when this host's backups stop succeeding
 
   Path dataDirectory();
 
@@ -47,7 +47,7 @@ public interface ExaminedNode {
   /** The errors of this host's CSI drivers that did not answer their last call. */
   List<String> driverErrors();
 
-  /** Where the CSI plugins of this host's engine are expected; blocks. */
+  /** The socket and directories of each CSI plugin of this host's engine; blocks. */
   List<DriverPaths> driverPlugins();
 
   /** Inspects this host for what blocks the swarm's networks; may take a few seconds. */

@@ -45,6 +45,7 @@ public final class PacketSizeWatch implements Runnable {
   public void run() {
     SwarmView view = live.current();
     boolean enabled = view.nodes().size() > 1 && view.supports(Feature.NODE_CONDITIONS);
+    // Scope.SIZES is the check of packet sizes.
     List<OverlayNetwork> networks = enabled ? PathCheck.networks(view, Scope.SIZES) : List.of();
     if (networks.isEmpty()) {
       return;
@@ -52,6 +53,7 @@ public final class PacketSizeWatch implements Runnable {
     List<Peer> nodes = new ArrayList<>(new NodeFaults(view).probeableNodes());
     nodes.removeIf(Peer::silent); // not responding, though not yet marked as down
     List<Integer> inputs =
+        // A change in any of these starts a check early.
         List.of(nodes.size(), PathCheck.mtu(networks, nodes), Math.min(1, suspects.size()));
     if (++runsSinceCheck < RUNS_PER_CHECK && inputs.equals(lastInputs)) {
       return;

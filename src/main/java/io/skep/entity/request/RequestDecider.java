@@ -13,9 +13,9 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns commands into events for an API request with an idempotency key, whose entity ID is a
- * digest of the key. Entities with other IDs store {@link RequestServed} audit records, and drop
- * duplicates.
+ * Turns commands into events for an entity that is one of two things. An API request with an
+ * idempotency key is begun and then answered; its entity ID is a digest of the key. An entity with
+ * any other ID stores {@link RequestServed} audit records, and drops recent duplicates.
  */
 public final class RequestDecider implements Decider<RequestCommand, RequestEvent, RequestState> {
   @Override

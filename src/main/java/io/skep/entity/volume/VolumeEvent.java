@@ -15,15 +15,15 @@ public sealed interface VolumeEvent {
   /** A user requested the volume. */
   record VolumeCreated(VolumeSpec spec) implements VolumeEvent {}
 
-  /** The driver created the volume; {@code detaches} if it can cut off a node by detaching. */
+  /** The driver created the volume. {@code detaches}: the driver can cut a node off from it. */
   record VolumeProvisioned(VolumeInfo info, boolean detaches) implements VolumeEvent {}
 
   /** A user set the availability, which also ends a {@link VolumeSuspended suspension}. */
   record VolumeUpdated(String availability) implements VolumeEvent {}
 
   /**
-   * A task was granted use of the volume; the first on a node begins an attachment. {@code keeper}
-   * is the task's slot if it picked the volume from a group, so that the slot gets it again.
+   * A task was granted use of the volume; a node's first grant begins an attachment. {@code keeper}
+   * is the task's replica if it picked the volume from a group, so that it gets the volume again.
    */
   record VolumeGranted(
       Attachment.Host host,

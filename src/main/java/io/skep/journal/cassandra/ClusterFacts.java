@@ -5,10 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes and keyspace settings that a Cassandra cluster reports.
- *
- * @param journalKeyspace the keyspace of the journal; empty if it does not exist yet
- * @param authKeyspace the keyspace {@code system_auth}; empty if this manager uses no password
+ * The nodes and keyspace settings that a Cassandra cluster reports. The journal's keyspace is empty
+ * if it does not exist yet, and {@code system_auth} if this manager uses no password.
  */
 record ClusterFacts(
     List<Member> nodes, Optional<Keyspace> journalKeyspace, Optional<Keyspace> authKeyspace) {

@@ -38,7 +38,7 @@ final class EntityRanges {
     long key = key(row.persistenceId());
     int offset = find(slots, key);
     boolean isNew = slots[offset] == 0;
-    if (row.isEmptied()) {
+    if (row.isEmptied()) { // retention has erased its payload
       slots[offset + 1] = row.sequenceNr() + 1;
     } else if (isNew || row.sequenceNr() != slots[offset + 2] + 1) {
       slots[offset + 1] = row.sequenceNr();

@@ -38,10 +38,7 @@ sealed interface Operation {
   record EmptyEvents(String persistenceId, long toSequenceNr, List<Digest> events)
       implements Operation {}
 
-  /**
-   * The digest of the payload of the event at a log index. The Raft entry carries it because the
-   * state machine cannot decrypt payloads.
-   */
+  /** An event's payload digest. The entry carries it, as the state machine cannot decrypt. */
   record Digest(long index, byte[] sha256) {}
 
   /** Moves the log's start forward, and deletes the listed events (ascending) up to there. */
@@ -65,10 +62,7 @@ sealed interface Operation {
       long maxWrittenAt)
       implements Operation {}
 
-  /**
-   * Starts a leader's term, at epoch milliseconds by its clock. Writes of earlier terms are
-   * rejected from then on.
-   */
+  /** Starts a leader's term; later writes of earlier terms are rejected. The time is epoch ms. */
   record OpenTerm(long term, String node, long writtenAt) implements Operation {
     @Override
     public String persistenceId() {

@@ -22,8 +22,8 @@ public final class RaftSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    var caughtUp = journal.caughtUp();
-    if (caughtUp.isDone() && journal.head(persistenceId).newestSnapshot() == 0) {
+    var caughtUp = journal.caughtUp(); // completes once all acknowledged events are stored here
+    if (caughtUp.isDone() && journal.head(persistenceId).newestSnapshot() == 0) { // 0: none
       return Future.successful(Optional.empty());
     }
     return FutureConverters.asScala(
@@ -82,7 +82,7 @@ public final class RaftSnapshotStore extends SnapshotStore {
   }
 
   private void throwIfFenced(OperationResult operationResult) {
-    if (operationResult instanceof OperationResult.Fenced fenced) {
+    if (operationResult instanceof OperationResult.Fenced fenced) { // a newer leader's term began
       throw new WriteFencedException(fenced.currentTerm());
     }
   }

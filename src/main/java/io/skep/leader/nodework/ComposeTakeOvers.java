@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * Stops or restarts the containers of a Docker Compose project that a deployment takes over, as
- * {@link ComposeTakeover} decides, and records the outcomes. Each container is one job.
+ * {@link ComposeTakeover} decides, and records the outcomes. Each container is one job. The {@code
+ * term} has the leader's clock and commands for its current Raft term.
  */
 public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.Container> {
   private static final Principal PRINCIPAL = Principal.system("deployer");
@@ -83,7 +84,7 @@ public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.C
     var request =
         new AgentQuestion.ChangeContainer(
             container.id(),
-            steps.startIndex(),
+            steps.startIndex(), // log index of the deployment's start, or of its failure
             call.stop(),
             call.start(),
             call.restart(),

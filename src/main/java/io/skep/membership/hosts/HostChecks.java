@@ -58,6 +58,7 @@ final class HostChecks {
         "Docker Engine: %s (expected: 20.10 or later)".formatted(host.get("engine")));
     require.accept(
         !host.has("other-skep"),
+        // other-skep is the path of a skep program that was installed another way.
         "%s is not from the Debian package; remove it first".formatted(host.get("other-skep")));
     Stream.concat(SWARM_PORTS.stream(), runsProxy ? WEB_PORTS.stream() : Stream.empty())
         .filter(host.all("listens")::contains)

@@ -59,9 +59,10 @@ public record VolumeWriter(String container, Map<String, String> labels, Program
 
   /**
    * Whether the two must not write to a volume concurrently. Different programs (image and command)
-   * may, and so may the replicas and services of one stack, because they were declared together.
+   * may. So may two tasks, unless the volume holds a database. A slot is one replica of a service.
    *
-   * @param sharing {@code OPEN} allows all writers; {@code STACK} only different slots of one stack
+   * @param sharing {@code OPEN} allows all writers; {@code STACK} only different slots of one
+   *     stack, because they were declared together
    * @param holdsDatabase whether the volume has the files of a database that does not lock them
    */
   public boolean conflictsWith(

@@ -5,12 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An image in a node's Docker Engine. Names are in Docker's familiar (short) form.
- *
- * @param id with its algorithm, as in {@code sha256:...}
- * @param tags each as {@code repository:tag}
- * @param digests each as {@code repository@digest}
- * @param tagged the engine's {@code LastTagTime}, which is only compared for equality
+ * An image in a node's Docker Engine: its {@code sha256:...} ID, and its {@code repository:tag} and
+ * {@code repository@digest} names in Docker's familiar (short) form. {@code tagged} is the engine's
+ * {@code LastTagTime}, which is only compared for equality.
  */
 public record LocalImage(String id, List<String> tags, List<String> digests, String tagged) {
   public LocalImage {

@@ -45,11 +45,8 @@ public record Inventory(
   public record Link(String container, String service, String network, String owner) {}
 
   /**
-   * The files that a container has added or changed in its writable layer.
-   *
-   * @param container the container's ID
-   * @param paths the first few of the files
-   * @param count the total; -1 if the engine did not respond in time
+   * The first few {@code paths} that a container (by ID) has added or changed in its writable
+   * layer. {@code count} is their total, or -1 if the engine did not respond in time.
    */
   public record OwnFiles(String container, List<String> paths, int count) {}
 

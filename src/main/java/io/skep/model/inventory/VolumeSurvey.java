@@ -14,12 +14,9 @@ import java.util.Optional;
  */
 public record VolumeSurvey(List<Volume> volumes, long freeBytes, long freeFiles, String obstacle) {
   /**
-   * One requested volume. If it does not exist, it counts as empty.
-   *
-   * @param bytes its size on disk; 0 if not measured
-   * @param files the number of its inodes; 0 if not measured
-   * @param obstacle why it cannot be moved or replaced; empty if it can
-   * @param users the containers that mount it, running or not
+   * One requested volume; empty if it does not exist. {@code bytes} on disk and {@code files}
+   * (inodes) are 0 if not measured. {@code obstacle} is why it cannot be moved or replaced, or
+   * empty. {@code users} are the containers that mount it, running or not.
    */
   public record Volume(
       String name,

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the cluster volumes that one service of a deployment (the giver) releases, and that another
- * (the taker) can use only afterwards. Unlike {@link ExclusiveResources}, this also counts
- * read-only mounts, and the volumes that a group mount selects.
+ * (the taker) can use only afterwards. A step changes its service {@code from} one version {@code
+ * to} another. Unlike {@link ExclusiveResources}, this also counts read-only mounts, and the
+ * volumes that a mount of a volume group selects.
  */
 public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep taker) {
   public List<VolumeId> volumes() {
@@ -27,6 +28,7 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
         .toList();
   }
 
+  /** Whether the volume passes from giver to taker, and the two cannot use it at the same time. */
   private boolean isHandedOver(ClusterMount old, Volume volume) {
     return mounts(giver.to()).noneMatch(each -> each.selects(volume.spec()))
         && mounts(taker.from()).noneMatch(each -> each.selects(volume.spec()))
@@ -38,7 +40,7 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
                         || !volume.mode().allowsTogether(each.writes(), old.writes()));
   }
 
-  /** Whether a runnable task of the giver still uses one of these volumes. */
+  /** Whether a task of the giver that runs, or may still run, uses one of these volumes. */
   boolean isStillInUse() {
     return volumes().stream()
         .flatMap(id -> view.shared().volumes().usersOf(id).stream())

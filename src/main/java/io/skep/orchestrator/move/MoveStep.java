@@ -14,9 +14,7 @@ public sealed interface MoveStep {
 
   record SendCommand(MoveCommand command) implements MoveStep {}
 
-  /**
-   * Copy the current part: while its tasks run, or, if {@code finalPass}, after they have stopped.
-   */
+  /** Copy the current part while its tasks run; a {@code finalPass} runs after they stop. */
   record Copy(boolean finalPass) implements MoveStep {}
 
   /** Tell the target node to rename its copies to the volumes' real names. */

@@ -31,6 +31,7 @@ public final class PlannedCommands {
     };
   }
 
+  // The step's source is the stack deployment that it belongs to.
   private static CompletionStage<CommandResult> sendForDeployment(
       Commands commands, PlannedCommand.OfDeployment step, Meta meta) {
     return switch (step.command()) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The overlay networks that exist on this node's Docker Engine and that the node can use.
  *
- * @param gateways the subset whose gateway is in the {@link GatewayNamespace}, not on the host
+ * @param gateways those networks whose gateway is in a separate network namespace, not on the host
  * @param host the host's network devices
  */
 public record NodeLayout(List<OverlayNetwork> networks, Gateways gateways, Links host) {

@@ -39,7 +39,7 @@ public record TunnelKeys(String privateKey, String publicKey, String unavailable
     if (!Requirements.isInstalled("wg")) {
       return unavailable("this node lacks the program wg (Debian: wireguard-tools)");
     }
-    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
+    try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) { // 0: this namespace
       if (Links.read(kernel).named(Tunnel.DEVICE).isEmpty()) {
         return canCreateDevice(kernel) ? generate() : unavailable(NO_DEVICE);
       }

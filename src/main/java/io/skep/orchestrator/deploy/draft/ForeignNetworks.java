@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds Docker Engine networks, such as a Compose project's, that use the subnet of a network in a
- * planned deployment (draft). No task of the new network could start on their nodes.
+ * Finds Docker Engine networks that use the subnet of a network in a planned deployment (draft). No
+ * task of the new network could start on their nodes. That is an error if such a node has
+ * containers that Docker Compose created from the same files ({@code project}), or if the files are
+ * read as Compose files and all nodes are affected; otherwise a warning.
  */
 record ForeignNetworks(
     NodeChecks checks, NodeFacts nodes, ComposeProject project, DraftFindings findings) {
