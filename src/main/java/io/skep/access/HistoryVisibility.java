@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * its refused requests, and events of objects that it had the right to read at the time.
  */
 public record HistoryVisibility(String subject, Rights rights) {
-  /** The visibility of an administrator. */
   public static final HistoryVisibility ALL = new HistoryVisibility("", Rights.ALL);
 
   public static final Action READ_ALL_HISTORY = new Action(Verb.READ, Kind.HISTORY);

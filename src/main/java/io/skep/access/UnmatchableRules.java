@@ -21,8 +21,7 @@ public final class UnmatchableRules {
 
   /** Returns why a protection rule (which demands approval for changes) can never match, if so. */
   public static Optional<String> checkProtectionRule(Rule rule) {
-    // Ignores the labels, because such a rule also applies to requests for unknown objects. A
-    // shared kind belongs to the swarm, not to one host.
+    // Ignores the labels, because a protection rule also applies to requests for unknown objects.
     return rule.actions()
             .anyMatch(
                 action ->
@@ -60,12 +59,12 @@ public final class UnmatchableRules {
         || switch (action.kind()) {
           case SERVICE, NETWORK, SECRET, CONFIG, CLUSTER_VOLUME -> true;
           case NODE -> verb != Verb.PRIVILEGED;
-          case HISTORY -> verb == Verb.READ;
+          case HISTORY -> verb == Verb.READ; // the event history
           case VOLUME, IMAGE ->
               verb == Verb.USE
-                  && labels.size() == 1
+                  && labels.size() == 1 // only the pseudo-label "name"
                   && VolumeNames.isPattern(labels.getOrDefault(VolumeNames.NAME_LABEL, ""));
-          case SWARM, ACCESS, CONTAINER, HOST -> false;
+          case SWARM, ACCESS, CONTAINER, HOST -> false; // ACCESS is the access policy
         };
   }
 

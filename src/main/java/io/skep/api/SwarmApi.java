@@ -49,7 +49,7 @@ public final class SwarmApi {
     new VolumeChanges(new ManagerGate(lifecycle), idempotencyTtl).addTo(routes);
   }
 
-  /** Runs a write on the leader, once per idempotency key, and its dry run on this manager. */
+  /** Runs a write on the leader, once per idempotency key; a dry run stays on this manager. */
   private static Handler asWrite(ManagerGate gate, Idempotency idempotency, Handler handler) {
     return gate.onLeaderWithDryRun(idempotency.oncePerKey(handler), handler);
   }
@@ -68,14 +68,16 @@ public final class SwarmApi {
     new NodeRoutes(gate).addTo(swarm);
     new ServiceRoutes(gate).addTo(swarm);
     new TaskRoutes(gate).addTo(swarm);
-    new PayloadRoutes<>(new SecretKind(), gate).addTo(swarm);
+    new PayloadRoutes<>(new SecretKind(), gate).addTo(swarm); // payloads: secrets and configs
     new PayloadRoutes<>(new ConfigKind(), gate).addTo(swarm);
     routes.include(
         swarm.build(),
         (method, handler) ->
             switch (method) {
+              // Reads of clients with limited rights are never forwarded to the leader.
               case "GET" -> LimitedReads.localIfRestricted(gate, handler);
               case "POST" ->
+                  // Resolves image tags to digests; explains the error if a network is only local.
                   missingNetworks.withExplanation(
                       digests.withPinnedImage(asWrite(gate, idempotency, handler)));
               default -> gate.onLeader(handler);

@@ -36,16 +36,12 @@ public interface ControlLoop<Q, A> {
 
   List<LoopStep<Q>> onFailure(SwarmView view, Q request, String reason);
 
-  /**
-   * Handles the result of a {@link LoopStep.ServiceChange}; the swarm state already shows its
-   * effect.
-   */
+  /** Handles the result of a service change; {@code view}, the swarm's state, already has it. */
   List<LoopStep<Q>> onExecuted(
       SwarmView view, LoopStep.ServiceChange<Q> change, CommandResult result);
 
   /** Whether the loop needs no ticks until a service opts in. */
   boolean isIdle();
 
-  /** Returns the unresolved problems of the loop's services. */
   List<AutomationProblem> problems();
 }

@@ -37,7 +37,7 @@ public record LiveBackup(
    */
   public Result write(List<RecipientStanzaWriter> recipients, Runnable abortCheck)
       throws IOException {
-    // Read the keys first: later, the key of a secret that the events still list may be destroyed.
+    // Read the keys first: removing a secret destroys its key, which the exported events need.
     NodeKeys.Shared keys = storedSwarm.keys().exportShared(JournalLocation.RAFT);
     SwarmView view = liveView.current();
     long last = journal.log().lastIndex();
@@ -59,7 +59,7 @@ public record LiveBackup(
               start.index() == 0 ? null : start),
           events,
           abortCheck);
-      // The horizon is the event before which history has been archived or pruned.
+      // The horizon is the event before which history is gone: archived (harmless) or pruned.
       Horizon horizon = liveView.current().horizon();
       if (horizon.index() != view.horizon().index() && !horizon.isOfArchive()) {
         throw new IOException("the retention has removed history meanwhile");

@@ -15,7 +15,6 @@ final class Handshake {
 
   private Handshake() {}
 
-  /** Does a TLS handshake within the timeout, and closes the connection. */
   static void perform(SSLContext context, URI address, Duration timeout) throws IOException {
     int millis = (int) timeout.toMillis();
     int port = address.getPort() < 0 ? HTTPS_PORT : address.getPort();

@@ -16,6 +16,7 @@ final class Aliases {
   private final Map<Alias, String> owners = new HashMap<>();
 
   Aliases(Project project) {
+    // A Swarm stack file gets no such aliases. A Value is a node of the parsed file.
     if (!project.isCompose()) {
       return;
     }
@@ -54,7 +55,7 @@ final class Aliases {
   private void addLink(Value services, Value service, Value link) {
     String[] parts = link.text().split(":", 2);
     if (!services.has(parts[0])) {
-      link.refuse("a service of the stack, in an enabled profile"); // what was expected
+      link.refuse("a service of the stack, in an enabled profile"); // expected value
       return;
     }
     if (parts.length < 2 || parts[1].equals(parts[0])) {

@@ -41,7 +41,7 @@ final class NoContextsMarker {
             .toList();
   }
 
-  /** {@code defaults} identifies the release whose default behaviours the swarm uses. */
+  /** {@code defaults} returns the format number of the release whose defaults the swarm uses. */
   static void start(ActorSystem<?> system, List<ListenAddress> hosts, IntSupplier defaults) {
     NoContextsMarker marker = new NoContextsMarker(hosts, defaults);
     var _ =

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param silenceTimeout how long a node whose host cannot be reached may send nothing before its
  *     tasks are removed from load balancers and DNS
  * @param slowInterval while most nodes are silent, only one batch is marked as down per interval
- * @param quiet if set, a node that gossip cannot reach is down directly after this much silence
- * @param takeover like {@code quiet}, for a node that has not registered with a new leader yet
+ * @param quiet if set, a node that gossip cannot reach is down after this much silence
+ * @param takeover replaces that timeout until the node has registered with a new leader
  * @param flapWindow how long failures of a node are remembered
  * @param initialHold how long a node must stay up before it is ready again after its second failure
  *     in the window; doubles with each further failure, up to {@code maxHold}

@@ -6,13 +6,12 @@ import java.net.ServerSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds a free port for the gossip. */
+/** Finds a free port for the gossip of the Pekko cluster: the preferred one, or else any. */
 final class GossipPorts {
   private static final Logger LOG = LoggerFactory.getLogger(GossipPorts.class);
 
   private GossipPorts() {}
 
-  /** Returns the address if its port is free; otherwise warns and picks another port. */
   static GossipAddress findFree(GossipAddress preferred) {
     try {
       return probe(preferred);

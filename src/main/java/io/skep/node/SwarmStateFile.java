@@ -52,7 +52,6 @@ public final class SwarmStateFile {
     current = next;
   }
 
-  /** Like {@link #change}, but only logs a failure. */
   public void changeOrWarn(UnaryOperator<SwarmState> change) {
     try {
       change(change);

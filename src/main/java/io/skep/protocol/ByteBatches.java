@@ -32,7 +32,6 @@ public final class ByteBatches {
     out.watchCompletion().whenComplete((_, _) -> onEnded());
   }
 
-  /** Returns a source that emits the bytes added to its materialized value. */
   public static Source<ByteString, ByteBatches> source() {
     return Source.<ByteString>queue(1, OverflowStrategy.backpressure())
         .mapMaterializedValue(ByteBatches::new);

@@ -23,7 +23,7 @@ final class FilterPipeline {
     return new FilterPipeline(
         Stream.<Filter>of(
                 new ReadyFilter(),
-                ConditionFilter.of(group),
+                ConditionFilter.of(group), // node faults, such as a full disk
                 new ResourceFilter(Reservation.of(group.spec())),
                 PluginFilter.of(group.spec()),
                 ConstraintFilter.of(placement),
@@ -50,7 +50,7 @@ final class FilterPipeline {
     return true;
   }
 
-  /** Returns why the spec rules the node out, whatever its state and load are. */
+  /** Returns "excluded by FILTER" if the spec rules the node out, whatever its state and load. */
   Optional<String> exclusionBySpec(NodeInfo node) {
     return filters.stream()
         .filter(filter -> filter instanceof ConstraintFilter || filter instanceof PlatformFilter)

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class VolumeYielding {
   private VolumeYielding() {}
 
-  /** Whether the holder stops, so that its replacement follows the requester. */
+  /** Whether the holder stops, so that the task replacing it starts on the requester's node. */
   public static boolean shouldYield(
       SwarmView view, Task holder, Task requester, NodeId from, NodeId to) {
     return mustLeave(view, holder, requester, from) || mayFollow(view, holder, requester, from, to);
@@ -38,7 +38,7 @@ public final class VolumeYielding {
                 .isPresent());
   }
 
-  /** Returns the holder's replacement, whose constraints may be newer than the holder's. */
+  /** Returns the holder's replacement, with its service's current spec, ignoring canary tasks. */
   static Optional<TaskGroup> replacement(SwarmView view, Task holder) {
     return view.service(holder.serviceId())
         .map(Versioned::value)

@@ -35,12 +35,13 @@ public record DowngradeCheck(long checkedIndex, Optional<Obstacle> blockedBy) {
 
   private static Optional<String> feature(Object event) {
     return switch (event) {
-      case SubscriptionEvent _ -> Optional.of("a subscription");
+      case SubscriptionEvent _ -> Optional.of("a subscription"); // to the swarm's events
       case NetworkEvent.ContainerAttached _, NetworkEvent.ContainerDetached _ ->
           Optional.of("a plain container in a network");
       case NetworkEvent.NetworkCreated created when hasNewFields(created.spec()) ->
           Optional.of("a network with --config-from or --aux-address");
       case NodeEvent.NetworksRepaired _ -> Optional.of("a repair of a node's networks");
+      // erased by retention
       case HistoryRemoved _, EmptiedEvent _ -> Optional.of("removed history");
       default -> Optional.empty();
     };

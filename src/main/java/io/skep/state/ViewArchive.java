@@ -4,7 +4,6 @@ import java.time.Instant;
 
 /** Stores views (states of the swarm) on disk, so that a replay need not start from event 1. */
 public interface ViewArchive {
-  /** Stores nothing. */
   ViewArchive NONE =
       new ViewArchive() {
         @Override

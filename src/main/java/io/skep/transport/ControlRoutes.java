@@ -35,7 +35,6 @@ public final class ControlRoutes {
     return new ControlRoutes(more);
   }
 
-  /** All routes in order, each as {@code METHOD /path}. */
   public List<String> names() {
     return routes.stream().map(Route::name).toList();
   }

@@ -19,7 +19,6 @@ final class JoinFailures {
     };
   }
 
-  /** Returns the failure's message, or a default for a timeout, which has none. */
   static String describe(Throwable cause) {
     String message = cause.getMessage();
     return message != null ? message : "no answer in time";

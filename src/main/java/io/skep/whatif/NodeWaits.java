@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Collects for {@code skep what-if} how long each slot's tasks waited for a node, and why. */
+/** Collects for {@code skep what-if} how long each slot (replica) waited for a node, and why. */
 final class NodeWaits implements RunStatistics.TaskListener {
   /** A slot's total waiting time, with the scheduler's latest message as the reason. */
   record Wait(Duration length, String reason, boolean stillWaiting) {

@@ -40,13 +40,11 @@ public final class Timeline implements InstantSource {
     queue.add(new ScheduledAction(time.isBefore(now) ? now : time, sequence++, action));
   }
 
-  /** Runs all actions that are due by the given time, and advances the clock to it. */
   public void runUntil(Instant end) {
     while (runNext(end)) {}
     now = end.isAfter(now) ? end : now;
   }
 
-  /** Runs the next action that is due by the given time; returns false if there is none. */
   boolean runNext(Instant end) {
     ScheduledAction next = queue.peek();
     if (next == null || next.time().isAfter(end)) {

@@ -39,7 +39,7 @@ public record TaskRecord(
     return status.hasContainerId();
   }
 
-  /** Whether lost secrets or configs block the container's creation, which CSI volumes defer. */
+  /** Whether lost secrets or configs block a container whose creation waited for CSI volumes. */
   public boolean awaitsSecrets() {
     return awaitsCredentials && !task.dependencies().volumes().isEmpty() && !hasContainer();
   }
@@ -63,7 +63,7 @@ public record TaskRecord(
         : List.of();
   }
 
-  /** Returns a report for each status that differs from the current one. */
+  /** Reports each new status, with the log index of the event that caused the assignment. */
   public List<TaskReport> newReports(List<TaskStatus> observed) {
     return observed.stream()
         .filter(this::isNew)
@@ -76,7 +76,7 @@ public record TaskRecord(
     if (state().isTerminal()) {
       return false;
     }
-    // Keep a wait message until the task advances; otherwise each inspection would clear it.
+    // Keep a "waiting for ..." error until the task advances, or each inspection would clear it.
     boolean sameError =
         Objects.equals(observed.err(), status.err())
             || (observed.err() == null && status.isWaiting());

@@ -22,6 +22,7 @@ final class TaskTemplates {
   private static TaskContext context(AssignedTask task) {
     TaskDependencies dependencies = task.dependencies();
     String slot = task.slot() == 0 ? task.nodeId().value() : Long.toString(task.slot());
+    // A one-off task (skep run) sees the ID and name of the service that it was started from.
     return new TaskContext(
         OneOffNames.realServiceId(task.serviceId()).value(),
         OneOffNames.realServiceName(task.serviceName()),
@@ -46,8 +47,9 @@ final class TaskTemplates {
   }
 
   /**
-   * Returns the file contents of a secret or config, or throws {@link TemplateException}. {@code
-   * lookups} has, for "secret" and "config", a function from target name to content.
+   * Returns the file contents of a secret or config (the payload), or throws {@link
+   * TemplateException}. {@code lookups} has, for "secret" and "config", a function from target name
+   * to content.
    */
   static byte[] expandPayload(
       AssignedTask task,

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Creates the containers of tasks with cluster (CSI) volumes. That is allowed only for a short time
- * after the leader has had the volumes mounted, because they may move to another node.
+ * after the leader has ordered the volumes mounted here, because they may move to another node.
  */
 record VolumeContainers(Engine engine, NodeVolumes volumes) {
 
@@ -19,12 +19,13 @@ record VolumeContainers(Engine engine, NodeVolumes volumes) {
   }
 
   /**
-   * Creates the container; does nothing until the leader has had the volumes mounted for this task.
+   * Creates the container; does nothing until the leader has ordered this task's volumes mounted.
    * An existing container that was never started is replaced, because its paths may be outdated.
    *
    * @param next the step to run on the new container, before the volumes can be unmounted
    */
   StepResult create(AssignedTask task, ContainerCreator creator, UnaryOperator<StepResult> next) {
+    // beginStart keeps the volumes mounted until endStart; it is empty outside the allowed time.
     VolumeMounts mounts =
         volumes
             .beginStart(task)

@@ -11,9 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Implements {@link EngineImageApi}, the API calls for image transfers, with an {@link EngineApi}.
- */
+/** Makes the Docker Engine API calls that transfers of images between nodes need. */
 record EngineImageRoutes(EngineApi api) implements EngineImageApi {
   @Override
   public Optional<JsonNode> find(String path) {

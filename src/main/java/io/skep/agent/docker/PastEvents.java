@@ -44,7 +44,6 @@ final class PastEvents {
     this.api = api;
   }
 
-  /** Returns the events about a container's start and end, up to the given time. */
   List<JsonNode> forContainer(String container, Instant until) {
     String filters =
         "{\"container\":[\"%s\"],\"event\":[\"start\",\"kill\",\"die\",\"stop\",\"oom\"]}"
@@ -52,9 +51,7 @@ final class PastEvents {
     return read(SINCE_BEGINNING.and("until", until).and("filters", filters));
   }
 
-  /**
-   * Returns all events, even future-dated ones. Waits for the timeout unless the buffer is full.
-   */
+  /** Returns all events, even future-dated. Waits for the timeout unless the buffer is full. */
   List<JsonNode> all() {
     return read(SINCE_BEGINNING);
   }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public record IdMap(List<Range> ranges) {
   private static final long ID_COUNT = 1L << Integer.SIZE;
 
-  /** The identity mapping, for an engine without user namespaces. */
+  /** For an engine without user namespaces. */
   public static final IdMap IDENTITY = new IdMap(List.of(new Range(0, ID_COUNT)));
 
   /** A range of host IDs. Container IDs, starting at 0, fill the ranges in order. */

@@ -28,6 +28,7 @@ public final class NodeResolver {
     }
     List<String> servers = EngineOverlay.nameServers(overlays, hasOtherNetworks, requestedServers);
     servers.forEach(hostConfig.putArray("Dns")::add);
+    // Tasks and --rm containers are not expected to join a local network later.
     boolean staysInternal =
         !hasOtherNetworks
             && overlays.stream().allMatch(each -> each.network().internal())
@@ -56,7 +57,7 @@ public final class NodeResolver {
 
   /**
    * Returns the address of this node's DNS server among a container's name servers ({@code dns});
-   * empty for none. Containers created by Skep 0.2.0 have no label that states the address.
+   * empty for none. Skep 0.2.0 did not label its tasks and standalone containers with the address.
    */
   public static String skepServerIn(
       JsonNode labels, List<String> dns, Set<String> legacyAddresses) {

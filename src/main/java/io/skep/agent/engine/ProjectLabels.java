@@ -23,6 +23,7 @@ public final class ProjectLabels {
   /** Returns the labels for a task's container; none unless it comes from a Compose file. */
   static Map<String, String> ofContainer(AssignedTask task) {
     String project = project(task).orElse(null);
+    // The key is the service's name in the Compose file. One-off tasks are those of skep run.
     String key =
         ComposeService.keyInFile(task.serviceName(), task.serviceLabels(), task.spec())
             .orElse(null);

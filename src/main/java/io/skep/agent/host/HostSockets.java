@@ -32,7 +32,7 @@ public record HostSockets(@Nullable Path engine, List<Path> api, boolean default
         boolean needsRedirect = binds(mount, DEFAULT_SOCKET) && !binds(mount, engine);
         mounts.add(needsRedirect && engine != null ? mount.withSource(engine.toString()) : mount);
       } else if (("bind".equals(mount.type()) && isDockerSocket(mount.source()))
-          // a label limits the task's rights
+          // a label gives the task an access role, which only its own socket enforces
           || (labels.role() != null && mountsApiSocket(mount))) {
         mounts.add(mount.withSource(taskSocket.get().toString()));
       } else {

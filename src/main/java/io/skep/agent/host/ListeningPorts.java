@@ -36,7 +36,6 @@ public final class ListeningPorts {
     return Path.of("/proc/" + pid + "/net/tcp");
   }
 
-  /** Returns the ports that can be reached from outside the container. */
   static Set<Integer> reachablePorts(long pid) {
     Set<Integer> ports = new HashSet<>();
     for (Path table : List.of(tcpTable(pid), tcpTable(pid).resolveSibling("tcp6"))) {

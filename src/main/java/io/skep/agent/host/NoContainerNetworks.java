@@ -32,7 +32,7 @@ final class NoContainerNetworks implements ContainerNetworks {
 
   @Override
   public void update(NetworkUpdate update) {
-    if (!update.more()) {
+    if (!update.more()) { // the last part of the update
       listener.accept(new AppliedState(update.version(), List.of()));
     }
   }

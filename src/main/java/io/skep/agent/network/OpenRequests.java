@@ -22,7 +22,6 @@ final class OpenRequests {
     return withOpenRequest(sockets).count();
   }
 
-  /** Counts the open requests whose connection has carried data within the given time. */
   static long countRecent(List<TcpSocket> sockets, Duration maxAge) {
     return withOpenRequest(sockets)
         .filter(

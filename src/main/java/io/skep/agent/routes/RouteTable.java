@@ -55,6 +55,7 @@ final class RouteTable {
     List<HostRoute> localAddresses = new ArrayList<>();
     for (Route each : all) {
       String device = deviceNames.getOrDefault(each.device(), "");
+      // The last argument, onLink, is whether the host itself has an address in the subnet.
       HostRoute route =
           new HostRoute(each.to().toString(), device, each.kind() != Route.Kind.ORDINARY);
       if (each.kind() != Route.Kind.BLACKHOLE

@@ -33,7 +33,7 @@ public record AcceptedLogPosition(long term, LogPosition position, boolean leade
       return NONE;
     }
     if (!next.branch().equals(position.branch())) {
-      // A new branch means that an operator restored or forced the cluster, accepting its state.
+      // A restore or --force-new-cluster begins a new branch of the log; its state is accepted.
       return new AcceptedLogPosition(nextTerm, next, false);
     }
     if (leaderLostEvents) {

@@ -28,7 +28,7 @@ public final class HostMeter {
     this.procDirectory = procDirectory;
   }
 
-  /** Measures the host and the file systems of the given directories, each once. Blocks. */
+  /** Returns the host's load and the usage of the directories' file systems, each once. Blocks. */
   public AgentAnswer read(List<Path> directories) throws InterruptedException {
     if (!readPermit.tryAcquire(1, TimeUnit.SECONDS)) {
       return new AgentAnswer.Unable("one of its disks does not answer");

@@ -41,7 +41,7 @@ public record VolumeMounts(List<TaskVolume> volumes, Map<VolumeId, VolumeDriver.
     }
     return request.withSpecAndDevices(
         spec.withHostnameEnvMounts(spec.hostname(), spec.env(), mounts),
-        new DeviceLabel(devices, request.devices().cdiNames()));
+        new DeviceLabel(devices, request.devices().cdiNames())); // CDI: Container Device Interface
   }
 
   public boolean areAllMounted() {

@@ -41,7 +41,7 @@ public record VolumeSurveys(ManagerGate gate) {
     routes.post(PATH, gate.onLeader(this::queryAgents));
   }
 
-  /** Returns a report from each node that responds. */
+  /** Surveys the recorded volumes on their hosts, even if rejoined; returns the nodes' reports. */
   CompletionStage<Map<NodeId, VolumeSurvey>> query(
       Principal principal, LocalData data, Stream<VolumeRecord> records, boolean sizes) {
     Map<String, List<String>> volumes = new TreeMap<>();
@@ -73,6 +73,7 @@ public record VolumeSurveys(ManagerGate gate) {
                             .view()
                             .current()
                             .node(new NodeId(node.getKey()))
+                            // Surveys came with the feature that moves volumes.
                             .filter(it -> it.value().release().supports(Feature.DATA_MOVES))
                             .isPresent())
                 .map(

@@ -20,7 +20,7 @@ public final class AuthorizedDraft {
   /** The {@link Draft#fingerprint} that the handler's draft must have. */
   public static final String FINGERPRINT_HEADER = "X-Judged-Plan";
 
-  /** Lists what the client may not read, and the response must therefore omit. */
+  /** Lists the kinds of objects that the client may not read, which the response must omit. */
   private static final String HIDDEN_HEADER = "X-Judged-Hidden";
 
   /** One digit for each service, in the stack's order: an index into {@link #IMAGE_RIGHTS}. */
@@ -31,7 +31,7 @@ public final class AuthorizedDraft {
 
   private AuthorizedDraft() {}
 
-  /** Sets the headers. Attaches the parsed request, so that a local handler can reuse it. */
+  /** Sets the headers, and attaches the drafter (the parsed request) for a local handler. */
   public static void attachTo(
       IncomingRequest request, Drafter drafter, Draft draft, List<NodeChecks.Hidden> hidden) {
     request.attach(drafter);
@@ -59,7 +59,7 @@ public final class AuthorizedDraft {
         .collect(Collectors.toSet());
   }
 
-  /** Returns what the client may do with a service's image; without the header, everything. */
+  /** Returns the client's right to an image. Without the header it is PIN, which allows all. */
   static StackImages.ImageAccess imageRights(
       ApiRequest request, List<StackService> services, StackService service) {
     String digits = request.headers().value(IMAGE_RIGHTS_HEADER).orElse("");

@@ -12,12 +12,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a swarm object, as shown by {@code docker events}.
- *
- * @param type such as {@code service} or {@code node}
- * @param action such as {@code create}, {@code update} or {@code remove}
- * @param attributes such as {@code name} and {@code replicas.old}
- * @param source the logged event that it is derived from; null if there is none
+ * A change of a swarm object, with the fields that {@code docker events} shows. {@code source} is
+ * the event in Skep's log from which it is derived; null if there is none.
  */
 public record SwarmEvent(
     String type,

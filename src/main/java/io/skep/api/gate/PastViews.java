@@ -20,7 +20,6 @@ public final class PastViews {
 
   private PastViews() {}
 
-  /** Returns the index of the oldest event whose resulting state can be restored. */
   public static long earliestIndex(SwarmView current) {
     var cluster = current.cluster();
     return Math.max(current.horizon().index(), cluster == null ? 0 : cluster.createdIndex());

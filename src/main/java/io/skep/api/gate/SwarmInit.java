@@ -13,12 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param advertiseHost the IP address at which other nodes reach this one; null to choose one
  * @param advertisePort the port at that address, by default the listen port
  * @param dataPathHost the IP address for container traffic; null for the advertised one
- * @param dataPathPort the UDP port for container traffic
  * @param spec with all defaults filled in
  * @param availability active, pause or drain
- * @param autoLock whether managers are locked after a restart
  * @param addressPools CIDRs from which subnets of networks are allocated; null for Docker's default
  * @param subnetSize prefix length of these subnets
+ * @param interfaces the network interfaces that the request named instead of IP addresses
  * @param identity the ID, root CA and join tokens that a migration has prepared; null for new ones
  */
 public record SwarmInit(

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Creates, joins and leaves swarms for this daemon. Thread-safe; never blocks. */
+/**
+ * Creates, joins and leaves swarms for this daemon. Thread-safe; never blocks. Operations fail with
+ * {@link ApiException}. Their {@link Meta} says who requested them, and when.
+ */
 public interface SwarmLifecycle {
   /** Completes once the daemon has found out after its start whether it is in a swarm. */
   CompletionStage<?> membershipKnown();
@@ -34,14 +37,13 @@ public interface SwarmLifecycle {
   }
 
   /**
-   * The storage format number of the release whose default behaviours this node's swarm uses; the
-   * newest outside a swarm.
+   * Identifies, by its storage format number, the Skep release whose default behaviours this node's
+   * swarm uses. An upgrade does not change them until the swarm adopts the new ones.
    */
   default int defaultsVersion() {
     return Default.NEWEST;
   }
 
-  /** The status of this node, and the managers that it knows. */
   LocalNodeStatus localStatus();
 
   /** Whether the node is briefly closed in order to reopen with another role or address. */
@@ -59,21 +61,19 @@ public interface SwarmLifecycle {
     return Optional.empty();
   }
 
-  /** The id of this node; empty outside a swarm. */
   default Optional<NodeId> localNodeId() {
     return localStatus().node();
   }
 
-  /** Creates a swarm and returns this manager's ID once ready; fails with {@link ApiException}. */
+  /** Creates a swarm; completes with this manager's ID when it is ready. */
   CompletionStage<NodeId> init(SwarmInit request, Meta meta);
 
   /** Like {@link #init}, but keeps all data and drops the other managers, even if they exist. */
   CompletionStage<NodeId> forceNewCluster(SwarmInit request, Meta meta);
 
   /**
-   * Joins a swarm, with the role that the token is for; completes when this node is ready. Fails
-   * with {@link ApiException}. If no manager responds for a while, the future fails, but the
-   * attempt continues in the background.
+   * Joins a swarm, with the role that the token is for; completes when this node is ready. If no
+   * manager responds for a while, the future fails, but the attempt continues in the background.
    */
   CompletionStage<Void> join(SwarmJoin request, Meta meta);
 
@@ -84,20 +84,15 @@ public interface SwarmLifecycle {
 
   /**
    * Changes this node's addresses; completes when it listens there. The managers are notified as
-   * soon as one is reachable. Fails with {@link ApiException}, also if this host is a clone of a
-   * node that is still running.
+   * soon as one is reachable. Fails if this host is a clone of a node that is still running.
    */
   default CompletionStage<Void> changeAddresses(AddressChange request, Meta meta) {
     return CompletableFuture.failedFuture(
         new ApiException(503, LocalNodeStatus.NOT_IN_SWARM_ERROR));
   }
 
-  /** Unlocks a locked swarm; fails with {@link ApiException} if the key is wrong. */
   CompletionStage<Void> unlock(UnlockKey key);
 
-  /**
-   * Leaves the swarm; completes when this node's tasks are removed. If this is the last manager,
-   * the swarm is deleted. Fails with {@link ApiException}.
-   */
+  /** Completes when this node's tasks are removed. If the last manager leaves, the swarm ends. */
   CompletionStage<Void> leave(boolean force, Meta meta);
 }

@@ -36,7 +36,6 @@ public final class Filters {
     return filters;
   }
 
-  /** Returns the URL-encoded value of the {@code filters} parameter. */
   public static String encode(Map<String, List<String>> filters) {
     return UrlText.encode(Json.line(filters).utf8String().strip());
   }

@@ -56,6 +56,7 @@ public final class ResponseRecovery {
     return history
         .streamAfter(after)
         .filter(event -> event.recorded().meta().cause().value().startsWith(cause))
+        // Records of the request itself, and of refused commands, are not effects.
         .filter(event -> event.kind() != EntityKind.REQUEST && event.kind() != EntityKind.REFUSAL)
         .findFirst()
         .map(event -> responseFor(request, event));

@@ -26,6 +26,7 @@ public record DrainRoutes(ManagerGate gate) {
             request ->
                 gate.activeSwarm()
                     .queryPools()
+                    // the thread pool for dry runs and forecasts
                     .submit(QueryPools.Kind.PLANS, request, () -> progress(request))));
   }
 

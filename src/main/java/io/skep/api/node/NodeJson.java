@@ -23,6 +23,7 @@ final class NodeJson {
       throws IOException {
     Node node = entry.value();
     json.writeStartObject();
+    // Writes ID, Version, CreatedAt and UpdatedAt; the times as the wall clock showed them then.
     MetaJson.write(
         json,
         id.value(),

@@ -25,12 +25,12 @@ public final class ConfigKind implements PayloadKind<ConfigId> {
   }
 
   @Override
-  public boolean showsPayload() {
+  public boolean showsPayload() { // unlike a secret's, a config's data can be inspected
     return true;
   }
 
   @Override
-  public String goTypeName() {
+  public String goTypeName() { // for imitating Docker's JSON errors
     return "ConfigSpec";
   }
 
@@ -51,7 +51,7 @@ public final class ConfigKind implements PayloadKind<ConfigId> {
   }
 
   @Override
-  public Map<ConfigId, Versioned<SealedPayload>> all(SwarmView view) {
+  public Map<ConfigId, Versioned<SealedPayload>> all(SwarmView view) { // sealed: encrypted
     return view.shared().configs();
   }
 

@@ -41,6 +41,7 @@ record UsageChart(long now, long end, long step, int points) {
     return Instant.ofEpochMilli(end - points * step);
   }
 
+  /** Returns the request to nodes, with a series for up to {@code slots} replicas per service. */
   AgentQuestion.ReadUsage usageQuery(List<String> services, int slots) {
     return new AgentQuestion.ReadUsage(services, slots, now, end, step, points);
   }

@@ -17,7 +17,8 @@ import java.util.concurrent.Executor;
 
 /**
  * {@code POST /skep/v1/what-if}: replays recorded history with other nodes or service specs, and
- * reports what would have been different. Nothing is written.
+ * reports what would have been different. Nothing is written. A view is the swarm's state at a
+ * moment ({@link AsOf}: a time or an event index); the gate gives access to this manager's views.
  *
  * <p>The response is a stream of server-sent events: progress, then the report or an error. The
  * simulation stops when the client disconnects.
@@ -30,6 +31,7 @@ public record WhatIfRoutes(ManagerGate gate, Executor diskReadExecutor) {
   private CompletionStage<ApiResponse> simulate(ApiRequest request) {
     WhatIfRequest body = new WhatIfRequest(request.json());
     AsOf from = body.from();
+    // If the requested start is older than the retained history, start at the oldest view.
     return gate.index(from, request)
         .thenCombine(
             gate.viewAtStart(from, request),

@@ -31,7 +31,7 @@ public final class DeploymentSummary {
 
   private static List<String> notes(DeploymentSpec spec) {
     DeploymentId undone = spec.undoes();
-    Operation operation = spec.operation();
+    Operation operation = spec.operation(); // set if there are no files, as for a restart
     return Stream.of(
             operation == null ? "" : "to " + operation.apiName(),
             spec.message().isEmpty() ? "" : '"' + spec.message() + '"',
@@ -70,12 +70,13 @@ public final class DeploymentSummary {
     };
   }
 
-  /** Describes a Compose container's step; {@code back} is true for a step of the rollback. */
+  /** Describes a step that stops or starts a Compose container which a service replaces. */
   private static String containerStepOutcome(SwarmView after, String id, StepFinished step) {
     return after
         .shared()
         .deployments()
         .get(new DeploymentId(id))
+        // A deployment without stops starts containers; a rollback step (back) does the reverse.
         .map(it -> it.changes().stops().isEmpty() == step.back() ? " is stopped" : " is as before")
         .orElse(" is done");
   }

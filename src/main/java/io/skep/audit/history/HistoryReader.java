@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts stored events to the form from which the swarm's state is computed. Thread-safe.
  *
- * <p>Retention erases the content of old events, up to an index called the horizon, and first
- * records the state that they contributed. This reader attaches that state to the event at the
- * horizon, so that the computed state is exact from there on. Likewise, it replaces the marker for
- * archived events ({@link LogStart}) with a placeholder that carries the state after them.
+ * <p>Retention erases the content of old events ("empties" them), up to an index called the
+ * horizon, and first records the state derived from them in a {@link HistoryRemoved}. This reader
+ * attaches that state to the event at the horizon, so that the computed state is exact from there
+ * on. Likewise, it replaces the marker for archived events ({@link LogStart}) with a placeholder
+ * that carries the state after them.
  */
 public final class HistoryReader {
   private static final String RETENTION_ENTITY =
@@ -35,7 +36,7 @@ public final class HistoryReader {
     this(log::readEntity);
   }
 
-  /** Reads without a log. The function returns a retention entity's events, oldest first. */
+  /** Reads without a log. The function returns the events of a persistence ID, oldest first. */
   public HistoryReader(Function<String, List<StoredEvent>> eventsOfEntity) {
     this.eventsOfEntity = eventsOfEntity;
   }
@@ -47,7 +48,7 @@ public final class HistoryReader {
    */
   public List<LoggedEvent> read(List<StoredEvent> events) {
     if (events.size() >= PARALLEL_THRESHOLD) {
-      events.parallelStream().forEach(StoredEvent::payload);
+      events.parallelStream().forEach(StoredEvent::payload); // deserializes and caches
     }
     List<LoggedEvent> converted = new ArrayList<>(events.size());
     for (StoredEvent event : events) {

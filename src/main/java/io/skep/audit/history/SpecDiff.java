@@ -24,7 +24,6 @@ public final class SpecDiff {
     return diff.changes;
   }
 
-  /** Returns {@code image NAME} for a service spec, without the digest. */
   static String image(JsonNode spec) {
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("(none)");
     return "image " + ImageName.withoutDigest(image);

@@ -10,9 +10,7 @@ import io.skep.state.SwarmView;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/**
- * Summarizes, for users, the events about the swarm's settings and limited join tokens (passes).
- */
+/** Summarizes, for users, events about the swarm's settings and limited join tokens (passes). */
 final class SwarmSummary {
   private static final String SWARM = "swarm";
 
@@ -42,6 +40,7 @@ final class SwarmSummary {
               actor, token(it.id()), "used", "by " + DisplayNames.shortId(it.node().value()));
       case ClusterEvent.JoinPassRevoked it ->
           new EventSummary(actor, token(it.id()), "revoked", "");
+      // The swarm switched to the default behaviours of the release with this storage format.
       case ClusterEvent.DefaultsAdopted(int format) ->
           new EventSummary(
               actor,

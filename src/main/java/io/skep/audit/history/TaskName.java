@@ -17,7 +17,7 @@ record TaskName(String service, String rest) {
   static TaskName of(String text) {
     String name = text.replaceFirst("^/", "").replaceFirst("@[^@]*$", "");
     int dot = name.indexOf('.');
-    if (dot > 0 && name.startsWith(OneOffNames.serviceName("") + ".", dot)) { // as in web.run.1
+    if (dot > 0 && name.startsWith(OneOffNames.serviceName("") + ".", dot)) { // skips .run
       dot = name.indexOf('.', dot + 1);
     }
     return dot < 1

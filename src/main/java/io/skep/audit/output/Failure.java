@@ -34,10 +34,7 @@ public record Failure(
 
   private static final int MAX_ERROR_LENGTH = 1000;
 
-  /**
-   * Returns the failure of a task or of its health check; empty if it has not failed, or if its
-   * labels forbid storing its output.
-   */
+  /** Empty unless the task or its health check failed, and its labels allow storing its output. */
   static Optional<Failure> of(SwarmView view, TaskId id, Task task) {
     NodeId node = task.nodeId();
     boolean isUnhealthy = task.isRunnable() && task.status().failsHealthCheck();

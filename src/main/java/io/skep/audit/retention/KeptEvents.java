@@ -24,7 +24,7 @@ import java.util.Set;
 public final class KeptEvents {
   public static final int RECENT_PER_OBJECT = 100;
 
-  /** How long an entity may stay in memory, and so must not lose its sequence number. */
+  /** How long an entity (persistent actor) may stay in memory, and so needs its sequence number. */
   private static final Duration ENTITY_CACHE_TIME = Duration.ofMinutes(10);
 
   private final SwarmView view;
@@ -48,7 +48,7 @@ public final class KeptEvents {
     this.recentPerObject = recentPerObject;
   }
 
-  /** Considers the next event, without reading its content. */
+  /** Considers the next event. Its persistence ID, {@code KIND|ID}, names the object. */
   public void add(StoredEvent event) {
     String entity = event.persistenceId();
     EntityKind kind = EntityKind.of(entity);
@@ -83,8 +83,9 @@ public final class KeptEvents {
           !view.isGone(event.persistenceId());
       case REQUEST ->
           isYoungerThan(event, ENTITY_CACHE_TIME)
+              // A request-served event is an audit record, not part of an idempotent request.
               || (!event.type().equals("request-served") && isYoungerThan(event, idempotencyTtl));
-      case EXEC -> isYoungerThan(event, ENTITY_CACHE_TIME);
+      case EXEC -> isYoungerThan(event, ENTITY_CACHE_TIME); // audit records of docker exec
       case DATA, REFUSAL -> false; // reports on local volumes, and refused commands
     };
   }

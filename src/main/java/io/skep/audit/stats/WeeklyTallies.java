@@ -47,8 +47,9 @@ final class WeeklyTallies {
   }
 
   /**
-   * Adds the time between two changes of a service's task counts. The time is negative if the
-   * second change was written by a manager whose clock is behind, so that the total is still right.
+   * Adds the time between two changes of a service's task counts, unless it should have no tasks.
+   * The time is negative if the second change was written by a manager whose clock is behind, so
+   * that the total is still right.
    */
   void addTime(String service, TaskCounts counts, long from, long to) {
     long first = Math.clamp(Math.min(from, to), start, end);

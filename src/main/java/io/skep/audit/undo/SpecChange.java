@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An object's spec before ({@code old}, null if new) and after an event that is to be undone. */
+/** An object's spec before (null if it was created) and after an event that is to be undone. */
 record SpecChange(@Nullable Record old, Record changed) {
   /**
    * Returns this change as if it had come after everything that automation (autoscaling, image
@@ -55,17 +55,18 @@ record SpecChange(@Nullable Record old, Record changed) {
     return !from.equals(to) && List.of(from, to).contains(current.label(RestartLabel.LABEL));
   }
 
-  /** Returns the spec as the swarm would store it, with replicas within their bounds. */
+  /** Returns the spec as the swarm would store it, with replicas within autoscaling's bounds. */
   static Record normalized(Record spec) {
     return spec instanceof ServiceSpec service ? AutomatedSpecs.clampToAutoscaling(service) : spec;
   }
 
   /**
-   * Copies from the current spec the markers of actions that cannot be reverted: a rebalance, a
-   * restart, and a forced run of a scheduled job, which an older counter would repeat.
+   * Copies from the current spec the markers of actions that cannot be reverted: the labels that
+   * record a rebalance and a restart, and a scheduled job's {@code ForceUpdate} counter, whose
+   * older value would run the job again.
    *
-   * @param keepsRestart false if this change made the last restart, because a deployment restarts a
-   *     service's clients both when it is applied and when it is rolled back
+   * @param keepsRestart false if this change made the last restart, because a deployment restarts
+   *     the services that depend on another both when it is applied and when it is rolled back
    */
   private static ServiceSpec withCurrentMarkers(
       ServiceSpec spec, ServiceSpec current, boolean keepsRestart) {

@@ -32,6 +32,7 @@ public record StackRequest(
     Meta meta = event.recorded().meta();
     Object body = event.recorded().event();
     Optional<String> id = meta.cause().requestId();
+    // Ignores events that no client requested, those of skep deploy, and service rollbacks.
     if (id.isEmpty()
         || meta.principal().kind().equals("system")
         || DeploymentCause.of(meta.cause()).isPresent()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 
-/** The actor that runs the {@link ImageTracker} on the leader. */
+/** The leader's actor that updates services when their image tag gets a new digest. */
 public final class ImageTrackerActor {
   private ImageTrackerActor() {}
 

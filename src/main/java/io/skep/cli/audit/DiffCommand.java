@@ -27,7 +27,7 @@ public final class DiffCommand implements Callable<Integer> {
   private static final String FROM_HELP = "the first point in time: " + PastMoment.FORMATS_HELP;
 
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
-  @Mixin private final RevealOption reveal = new RevealOption();
+  @Mixin private final RevealOption reveal = new RevealOption(); // --reveal unmasks credentials
 
   @Option(names = "--from", paramLabel = "WHEN", required = true, description = FROM_HELP)
   String from = "";
@@ -52,6 +52,7 @@ public final class DiffCommand implements Callable<Integer> {
   public Integer call() {
     try (ApiClient apiClient = apiClientOptions.connect()) {
       StringBuilder path = new StringBuilder("/skep/v1/diff?from=");
+      // A time such as 14:00 is rounded, so cover it from its start to its end.
       path.append(UrlText.encode(PastMoment.startOf(from, clock)));
       LogCommand.appendParameter(path, "to", to == null ? null : PastMoment.endOf(to, clock));
       LogCommand.appendParameter(path, "service", service);

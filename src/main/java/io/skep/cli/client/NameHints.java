@@ -35,7 +35,6 @@ public final class NameHints {
     }
   }
 
-  /** Returns the hint for an unknown service or stack name; empty if there is no suggestion. */
   public static String forServiceOrStack(ApiClient client, String name) {
     try {
       return forServiceOrStack(KnownServices.of(client), name);

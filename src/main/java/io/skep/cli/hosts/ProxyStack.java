@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** The {@code https} proxy stack: {@code deploy/example/https} with a Let's Encrypt e-mail. */
+/** The stack of the HTTPS reverse proxy that {@code skep setup} deploys, in a temporary file. */
 final class ProxyStack implements AutoCloseable {
   static final String NAME = "https";
 
   private final Path tempDirectory;
   private final Path file;
 
-  /** Writes the stack's Compose file, and fails unless this machine has a tool to read it. */
+  /** Writes the Compose file with the Let's Encrypt e-mail; fails if no local tool can read it. */
   ProxyStack(String email) {
     if (!email.matches("[\\w.+%=-]{1,64}@[A-Za-z0-9.-]{1,253}\\.[A-Za-z0-9-]{2,}")) {
       throw new CommandFailed(
@@ -65,7 +65,6 @@ final class ProxyStack implements AutoCloseable {
         .findFirst();
   }
 
-  /** Runs {@code skep deploy} with extra options, and returns its exit code. */
   int deploy(PrintWriter out, List<String> options) {
     return Subcommand.run(
         new DeployCommand(),

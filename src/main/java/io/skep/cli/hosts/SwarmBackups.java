@@ -27,7 +27,7 @@ record SwarmBackups(String context, Consumer<String> progress) {
     return (configHome.isEmpty() ? Path.of(home, ".config") : Path.of(configHome)).resolve("skep");
   }
 
-  /** Backs up on a manager with a new key, stores the key locally, and returns the public key. */
+  /** Backs up with a new key, stores it under the Docker context's name, returns the public key. */
   private String backUpWithNewKey(RemoteHost manager) {
     String script =
         "umask 077; mkdir -p %1$s && skep backup --host unix:///run/skep/skep.sock --json %1$s"

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the revisions (past specs) of a service page by page. An older daemon returns all on one
- * page. With {@code fold}, consecutive scheduled runs or scalings are merged into one line.
+ * page. With {@code fold}, consecutive scheduled runs or scalings are merged into one line. {@code
+ * before} is a revision number, and {@code reveal} decides whether credentials are masked.
  */
 record RevisionPages(ApiClient apiClient, String service, RevealOption reveal) {
   static final int MAX_PAGE_SIZE = 1_000;

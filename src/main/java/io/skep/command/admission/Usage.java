@@ -12,8 +12,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The total demand of a swarm's objects on the managers' limits, such as memory and task count. It
- * is updated per command, so that a check costs the same in a swarm of any size. Not thread-safe.
+ * The total demand of a swarm's objects: how much of the managers' limits on memory, tasks and
+ * event subscriptions they use. It is updated per command, so that a check costs the same in a
+ * swarm of any size. Not thread-safe.
  */
 public final class Usage {
   private final Limits limits;
@@ -22,7 +23,7 @@ public final class Usage {
 
   public Usage(Limits limits, SwarmView view) {
     this.limits = limits;
-    SharedObjects shared = view.shared();
+    SharedObjects shared = view.shared(); // all objects but nodes, services and tasks
     view.services().keySet().forEach(id -> recount(view, EntityKind.SERVICE, id.value()));
     view.nodes().keySet().forEach(id -> recount(view, EntityKind.NODE, id.value()));
     shared.secrets().keySet().forEach(id -> recount(view, EntityKind.SECRET, id.value()));
@@ -37,7 +38,7 @@ public final class Usage {
 
   /**
    * Reserves the demand that an object would have after a command, or returns the exceeded limit.
-   * The reservation lasts until the object is measured again.
+   * The reservation lasts until {@link #recount} is called for the object.
    */
   public Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
     String key = kind.persistenceId(id);

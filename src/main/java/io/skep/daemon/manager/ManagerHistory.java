@@ -28,13 +28,13 @@ record ManagerHistory(
             new FailedTaskOutput.Context(
                 context.state().nodeId(),
                 system.view(),
-                leader.agentQuestions(),
-                new OutputExchange(context.client()),
+                leader.agentQuestions(), // sends requests to the nodes' agents
+                new OutputExchange(context.client()), // copies output between managers
                 OutputSettings.of(context.settings().all().getConfig("skep")),
                 context.clock()),
-            // The vault key encrypts secret values.
+            // The cipher for secret values also encrypts the stored output.
             new OutputFiles(context.swarmDirectory(), context.keys().secretCipher()));
-    leader.failedTaskOutput.complete(output);
+    leader.failedTaskOutput.complete(output); // the leader's components wait for these futures
     EventTree tree = ManagerFiles.openEventTree(context, journal);
     leader.merkleTree.complete(tree);
     return new ManagerHistory(

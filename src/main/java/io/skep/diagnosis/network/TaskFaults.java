@@ -80,7 +80,7 @@ final class TaskFaults {
       return false;
     }
     // Use the task's own spec, because the service's may be newer during an update.
-    SharedObjects shared = view.shared();
+    SharedObjects shared = view.shared(); // has the networks, and their subnets (addresses)
     EndpointSpec endpoint = task.endpoint();
     List<PortConfig> ports = endpoint == null ? null : endpoint.ports();
     List<NetworkAttachment> networks = task.spec().networks();

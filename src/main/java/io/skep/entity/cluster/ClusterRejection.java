@@ -30,7 +30,7 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** There is no join pass (a join token with limits, such as an expiry) with this id. */
+  /** A join pass is a join token with limits, such as an expiry. */
   record NoSuchJoinPass(String id) implements ClusterRejection {
     @Override
     public Code code() {
@@ -43,7 +43,6 @@ public sealed interface ClusterRejection extends Rejection {
     }
   }
 
-  /** The join pass cannot be issued with these values. */
   record BadJoinPass(String message) implements ClusterRejection {
     @Override
     public Code code() {

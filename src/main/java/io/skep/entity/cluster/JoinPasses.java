@@ -24,7 +24,7 @@ final class JoinPasses {
     JoinPassIssued pass = command.pass();
     JoinPass existing = swarm.passes().get(pass.id());
     if (existing != null) {
-      return existing.fingerprint().equals(pass.fingerprint())
+      return existing.fingerprint().equals(pass.fingerprint()) // the token's hash
           ? Decision.noChange()
           : refuse("join token " + pass.id() + " already exists");
     }

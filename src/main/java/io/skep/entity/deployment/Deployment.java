@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param changes what it changes; the specs are dropped once it has ended
  * @param origin the metadata of the request that started it
- * @param updatedAt the time of its last event
  * @param abandoned whether a user has stopped it without a rollback
  */
 public record Deployment(
@@ -29,12 +28,11 @@ public record Deployment(
     List<StepFinished> finished,
     @Nullable DeploymentFailed failure,
     boolean abandoned) {
-  /** Whether the deployment has failed, so that all further steps belong to the rollback. */
+  /** Whether it has failed, so that all further steps belong to the rollback. */
   public boolean hasFailed() {
     return failure != null;
   }
 
-  /** Whether the deployment has failed and must not be rolled back. */
   public boolean skipsRollback() {
     return hasFailed() && (abandoned || !spec.rollback());
   }

@@ -15,7 +15,6 @@ public sealed interface NodeEvent {
       @Nullable ManagerStatus managerStatus)
       implements NodeEvent {}
 
-  /** The node's agent sent a new description. */
   record NodeDescribed(NodeDescription description) implements NodeEvent {}
 
   record NodeStatusChanged(NodeStatus status) implements NodeEvent {}

@@ -41,7 +41,7 @@ public record RequestServed(
   /** The entry in {@code details} if the request failed after the response headers were sent. */
   public static final String FAILED = "failed";
 
-  /** Returns the id of the event-sourced entities for the audit records of a task's container. */
+  /** Returns the entity ID under which the audit records of a task's container are stored. */
   public static String entityIdOf(String task) {
     return "task-" + task;
   }
@@ -57,7 +57,7 @@ public record RequestServed(
             || isOfService(nameOrId)
             || PinnedImage.isTagOf(name, nameOrId)
             || (!task.isEmpty() && name.startsWith(nameOrId + "."))
-            // The shortest ID prefix that matches.
+            // An ID prefix must have at least 7 characters.
             || (nameOrId.length() >= 7 && (id.startsWith(nameOrId) || task.startsWith(nameOrId)))
             || Stream.of("volume ", "image ", "container ", "name ", "removed ")
                 .anyMatch(prefix -> details.contains(prefix + nameOrId)));

@@ -13,7 +13,8 @@ import io.skep.model.Meta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the commands of a secret into events, and applies them, by the rules shared with configs.
+ * Turns the commands of a secret into events, and applies the events to its state, a {@link
+ * SealedPayload} (spec and encrypted data). Secrets and configs ("payloads") share these rules.
  */
 public record SecretDecider(String id)
     implements Decider<PayloadCommand, SecretEvent, SealedPayload> {

@@ -27,7 +27,7 @@ public enum CanaryStep {
   /** The new spec has no canary policy, is stopped, or has the same tasks as the stable spec. */
   END;
 
-  /** Returns the effect of an update to this spec; null if canaries are not involved. */
+  /** Returns the effect of an update to {@code next}; null if canaries are not involved. */
   public static @Nullable CanaryStep of(Service service, ServiceSpec next) {
     boolean needsCanaries =
         CanaryPolicy.of(next).isPresent()
@@ -47,6 +47,7 @@ public enum CanaryStep {
     return spec.replicas().orElse(1L) > 0 && !StoppedLabel.isStopped(spec);
   }
 
+  /** Whether tasks of the two specs would be equal, also in socket access and bound addresses. */
   private static boolean sameTasks(ServiceSpec one, ServiceSpec other) {
     return Objects.equals(
             AutomatedSpecs.normalize(one).taskTemplate(),

@@ -18,10 +18,10 @@ public sealed interface TaskCommand {
    * Assigns the task to a node.
    *
    * @param status the new status, with state ASSIGNED
-   * @param round lets the scheduler's decision be replayed; null if unknown
-   * @param addresses its addresses in overlay networks; null if it is in none
-   * @param leftBehind the local volumes of its slot that stay on other nodes
-   * @param volumes its cluster volumes
+   * @param round the scheduler's run that chose the node, for replaying the choice; null if unknown
+   * @param addresses the task's addresses in overlay networks; null if it is in none
+   * @param leftBehind local volumes that earlier tasks of this replica wrote on other nodes
+   * @param volumes the task's cluster (CSI) volumes
    */
   record AssignTask(
       NodeId nodeId,
@@ -44,7 +44,6 @@ public sealed interface TaskCommand {
   /** Sets the status that the task's node reports; an older state is ignored. */
   record ReportTaskStatus(NodeId from, TaskStatus status) implements TaskCommand {}
 
-  /** Has the effect of a {@link ReportTaskStatus} for each of these in turn. */
   record ReportTaskStatuses(NodeId from, List<TaskStatus> statuses) implements TaskCommand {}
 
   /** Sets a status decided by a manager, such as pending with a reason, rejected or orphaned. */

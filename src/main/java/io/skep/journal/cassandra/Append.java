@@ -13,15 +13,9 @@ import java.util.concurrent.CompletableFuture;
 record Append(
     String persistenceId, String writer, List<Event> events, CompletableFuture<Void> done) {
 
-  /**
-   * An event of the write.
-   *
-   * @param writtenAt milliseconds since 1970 by the writer's clock
-   * @param adapterManifest the manifest from a Pekko event adapter, usually empty
-   */
+  /** A Pekko event; {@code writtenAt} is in milliseconds since 1970, by the writer's clock. */
   record Event(long sequenceNr, long writtenAt, String adapterManifest, EncryptedBlob payload) {}
 
-  /** The approximate memory use in bytes. */
   int size() {
     int size = 200;
     for (var event : events) {

@@ -51,6 +51,7 @@ final class Outage {
     }
     var message = "the journal takes no writes: " + description + ": " + cause.getMessage();
     var previous = refusal;
+    // Refuses once per distinct permanent error; for other errors, once the hold time is over.
     if (permanent
         ? previous != null && message.equals(previous.getMessage())
         : previous != null || System.nanoTime() - failingSinceNanos < currentHoldNanos()) {

@@ -20,6 +20,7 @@ public final class NodeWorkDriver<K> implements ViewListener {
   /** Rescanning is needed because no event reports that an image was removed from a node. */
   private static final Duration RESCAN_INTERVAL = Duration.ofMinutes(10);
 
+  /** The leader's term, its client for requests to agents, and the threads that run jobs. */
   public record Context(
       Term term, AgentQuestions agents, TransferProgress progress, Workers workers) {}
 

@@ -18,10 +18,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role that a join token grants. The token is the swarm's worker or manager token, or a limited
- * token ({@link JoinPass}), which expires and has a maximum number of uses.
- *
- * @param fingerprint the hash of a limited token; null for the swarm's two tokens
+ * The role that a join token grants. For a limited token ({@link JoinPass}), which expires and has
+ * a maximum number of uses, {@code fingerprint} is its hash; for the swarm's two tokens it is null.
  */
 public record JoinTokenGrant(NodeRole role, @Nullable String fingerprint) {
   /** Throws {@link JoinService#invalidToken} if the token is not valid now. */

@@ -34,6 +34,7 @@ public record AddressChoice(
     if (!subnet.isEmpty()) {
       return host.addresses().stream().filter(address -> address.isIn(subnet)).findFirst();
     }
+    // To join, prefer an address in the manager's network, then one that a probe has reached.
     if (managerAddress.isPresent()) {
       IpAddress manager = managerAddress.get();
       return longestPrefixMatch(host.addresses(), manager)

@@ -15,7 +15,7 @@ import java.util.Optional;
 public record RebootMark(Instant began, String bootId, String availability) {
   public static final String LABEL = Maintenance.REBOOT_LABEL;
 
-  /** A command after this time starts a new run, and reboots every host that it names. */
+  /** A {@code skep reboot} after this time does not resume, but reboots all hosts it names. */
   private static final Duration MAX_RESUME_AGE = Duration.ofDays(1);
 
   /** Parses a node's label; empty if it is missing or malformed. */
@@ -41,7 +41,6 @@ public record RebootMark(Instant began, String bootId, String availability) {
         .orElse(node.availability());
   }
 
-  /** Whether a command at this time resumes the run that set the label. */
   public boolean isResumableAt(Instant now) {
     return now.isBefore(began.plus(MAX_RESUME_AGE));
   }

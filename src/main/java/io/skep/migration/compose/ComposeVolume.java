@@ -13,6 +13,7 @@ final class ComposeVolume {
   /** Fills in a volume's declaration; the function declares a secret and returns its key. */
   static void translate(JsonNode volume, ObjectNode to, UnaryOperator<String> declareSecret) {
     JsonNode copy = volume.deepCopy();
+    // Each "From=to" maps a field of Docker's API to a Compose key.
     ComposeService.moveFields(copy, to, "Driver=driver", "Options=driver_opts", "Labels=labels");
     JsonNode from = copy.at("/ClusterVolume/Spec");
     ObjectNode spec = to.putObject("x-cluster-spec");

@@ -7,13 +7,15 @@ import java.util.regex.Pattern;
 /**
  * The volumes of a node that {@code docker volume prune} must skip, because services need them.
  *
- * @param expected the leader's records of this node's volumes
+ * @param expected the leader's records of this node's volumes; each says whether to spare it
  * @param prunesNamed whether the prune includes named volumes. If not, all expected volumes are
- *     skipped, because a volume retained for a slot counts as named even after its service is gone.
+ *     skipped, because a volume retained for a replica counts as named even after its service is
+ *     gone.
  */
 public record SparedVolumes(List<ExpectedVolume> expected, boolean prunesNamed) {
   public static final SparedVolumes NONE = new SparedVolumes(List.of(), true);
 
+  /** The name that Skep gives a volume which it sets aside, as when it moves data between nodes. */
   private static final Pattern RENAMED_COPY =
       Pattern.compile("(.*)\\.(moved|replaced|abandoned|kept)-[^.]*");
 

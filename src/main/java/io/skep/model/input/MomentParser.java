@@ -12,10 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Parses a point in a swarm's history, for the CLI and the API: an event index, epoch seconds, a
  * {@linkplain DurationText duration} before now, or a {@linkplain CalendarText date or time}.
- *
- * @param zone the time zone for times that specify none
  */
-public record MomentParser(Instant now, ZoneId zone) {
+public record MomentParser(Instant now, ZoneId zone) { // the zone is for times that specify none
   /** The accepted forms, for error messages. */
   public static final String EXPECTED =
       "the index of an event, a time such as 2026-01-31T10:00:00Z or 'yesterday 14:00', a duration"

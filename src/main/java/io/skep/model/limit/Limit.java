@@ -7,7 +7,7 @@ public enum Limit {
   REQUEST_BYTES(Unit.BYTES, 8 << 20, 1 << 30),
   JSON_DEPTH(Unit.COUNT, 100, 1_000),
   JSON_VALUES(Unit.COUNT, 250_000),
-  REQUEST_MEMORY(Unit.BYTES, 0, Long.MAX_VALUE),
+  REQUEST_MEMORY(Unit.BYTES, 0, Long.MAX_VALUE), // Of all requests and responses in progress.
   CONNECTIONS(Unit.COUNT, 8_192),
   CLIENT_CONNECTIONS(Unit.COUNT, 2_048),
   CLIENT_STREAMS(Unit.COUNT, 1_024),
@@ -17,9 +17,9 @@ public enum Limit {
   COMPLETIONS(Unit.COUNT, 100_000), // Of a job.
   PORTS(Unit.COUNT, 16_384),
   TASKS(Unit.COUNT, 0),
-  ENDED_TASKS(Unit.COUNT, 0),
-  SWARM_MEMORY(Unit.BYTES, 0, 1L << 50),
-  SUBSCRIPTIONS(Unit.COUNT, 1_000),
+  ENDED_TASKS(Unit.COUNT, 0), // Retained as history.
+  SWARM_MEMORY(Unit.BYTES, 0, 1L << 50), // Of all specs, secrets and configs.
+  SUBSCRIPTIONS(Unit.COUNT, 1_000), // To the swarm's events.
   PAGE_EVENTS(Unit.COUNT, 1_000), // Events in one page of a response.
   WAITING_QUESTIONS(Unit.COUNT, 256), // Queued expensive reads, such as dry runs.
   PLAN_TIME(Unit.SECONDS, 30), // To compute a dry run.

@@ -10,7 +10,6 @@ public record LabelFilter(List<String> terms) {
     return new LabelFilter(filters.getOrDefault("label", List.of()));
   }
 
-  /** Returns the value that the label must have; empty if the filter requires none. */
   public Optional<String> value(String key) {
     return terms.stream()
         .filter(term -> term.startsWith(key + "="))

@@ -62,7 +62,6 @@ enum CronField {
         .map(value -> first + (value - first) % size);
   }
 
-  /** Returns the value of a number or a name. */
   int value(String text) {
     List<String> names = names();
     String name = text.toUpperCase(Locale.ROOT);

@@ -14,6 +14,7 @@ public final class DualStack {
       return "";
     }
     long number = Ipv4Block.address(address).orElseThrow();
+    // The offset counts through the network's IPv4 subnets as if they were one range.
     long offset = 0;
     for (IpamPool pool : pools.stream().filter(IpamPool::hasIpv4Subnet).toList()) {
       Ipv4Block block = Ipv4Block.parse(pool.subnet()).orElseThrow();

@@ -34,7 +34,6 @@ public record NetworkRequest(
       @Nullable Map<String, String> options,
       @Nullable List<IpamPool> config) {}
 
-  /** Returns the request that creates a network of the swarm with this spec. */
   public static NetworkRequest of(NetworkSpec spec) {
     boolean hasIpam =
         spec.ipamDriver() != null || spec.ipamOptions() != null || spec.pools() != null;
@@ -63,7 +62,6 @@ public record NetworkRequest(
     return "overlay".equals(driver) && "local".equals(scope);
   }
 
-  /** Returns the spec that the swarm would store. */
   public NetworkSpec spec() {
     String driverName = driver == null || driver.isEmpty() ? "overlay" : driver;
     String ipamDriver = ipam == null ? null : ipam.driver();

@@ -26,6 +26,7 @@ public final class ImageSteps {
       DeploymentStarted started, DeploymentForecast.Outcome forecast) {
     Map<PinnedImage, List<NodeId>> nodes = new TreeMap<>();
     for (ServiceStep step : started.changes().services()) {
+      // step.to() is the service's target version; null if the step removes or keeps the service.
       Optional.ofNullable(step.to())
           .filter(_ -> !step.stopsService())
           .flatMap(to -> PinnedImage.ofTask(to.spec().taskTemplate()))
@@ -37,7 +38,7 @@ public final class ImageSteps {
                           Forecast.Action.startNodes(
                               forecast.taskActions().getOrDefault(step.name(), List.of()))));
     }
-    // A service whose target spec (step.to) mounts one of these images needs it on its nodes too.
+    // A service that mounts one of these images needs it on its nodes too.
     for (ServiceStep step : started.changes().services()) {
       nodes.forEach(
           (image, imageNodes) -> {

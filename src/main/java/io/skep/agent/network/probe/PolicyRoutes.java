@@ -31,7 +31,7 @@ record PolicyRoutes(List<String> problems, boolean certain) {
       Links host = Links.read(kernel);
       Set<String> problems = new LinkedHashSet<>();
       for (FirewallProbe probe : probes) {
-        if (probe.kind() == TrafficKind.MESH_FROM_CLIENT
+        if (probe.kind() == TrafficKind.MESH_FROM_CLIENT // to a port of the routing mesh
             && FirewallProbePlan.isInternetClient(probe.from())
             && !probe.from().isIpv6()
             && FirewallProbePlan.GATEWAY_BRIDGES.contains(probe.dnatTarget().device())) {

@@ -22,7 +22,7 @@ final class CsiMessages {
   /** Builds a {@code VolumeCapability}. */
   static Message capability(AccessMode mode) {
     AccessMode.MountVolume mount = mode.mountVolume();
-    Message type = Message.EMPTY.with(1, Message.EMPTY);
+    Message type = Message.EMPTY.with(1, Message.EMPTY); // with(field number, value); 1 is block
     if (mount != null) {
       Message mountVolume = Message.EMPTY.with(1, mount.fsType());
       for (String flag : mount.mountFlags()) {
@@ -40,6 +40,7 @@ final class CsiMessages {
     if (mode.forbidsWrites()) {
       return MULTI_NODE_READER_ONLY;
     }
+    // The arguments say that both of two tasks write.
     return mode.allowsTogether(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
   }
 

@@ -25,7 +25,6 @@ public record SpecFault(boolean byManager, Code code, String message) implements
     return new SpecFault(true, Code.INVALID_ARGUMENT, message);
   }
 
-  /** An error that the managers report without a specific code. */
   public static SpecFault withoutGrpcCode(String message) {
     return new SpecFault(true, Code.UNKNOWN, message);
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ResourceChecks {
   private static final long MIN_NANO_CPUS = 1_000_000;
   private static final long MIN_MEMORY_BYTES = 4L * 1024 * 1024;
-  private static final int MIN_PLAIN_EXPONENT = -4;
+  private static final int MIN_PLAIN_EXPONENT = -4; // below it, %g prints an exponent
 
   private ResourceChecks() {}
 

@@ -36,6 +36,7 @@ final class DraftFindings {
 
   /** Returns the draft with these findings added, and its changes replaced. */
   Draft addTo(Draft draft, StackChanges changes) {
+    // How the files were read (Compose or stack format); it marks which warnings are harmless.
     StackInterpretation interpretation = draft.interpretation();
     return new Draft(
         draft.spec(),
