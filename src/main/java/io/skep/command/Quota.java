@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses commands that exceed a size or count limit. A command's demand is reserved as soon as it
- * is admitted, so that concurrent commands cannot exceed a limit together. Thread-safe.
+ * Refuses commands that exceed a size or count limit. A command's demand (such as tasks) is
+ * reserved on admission, so that concurrent commands cannot exceed a limit together. Thread-safe.
  */
 final class Quota {
   private final Limits limits;
@@ -34,7 +34,7 @@ final class Quota {
     this.views = views;
   }
 
-  /** Runs {@code next}, which completes once the view has its outcome, if within the limits. */
+  /** Runs the command if within the limits. {@code next} completes once the view has its effect. */
   CompletableFuture<CommandResult> admit(
       EntityKind kind, String id, Object command, Supplier<CompletableFuture<CommandResult>> next) {
     Claim claim = LimitRules.claim(limits, views.get(), kind, id, command).orElse(null);
@@ -65,7 +65,7 @@ final class Quota {
     if (inProgress.computeIfPresent(
             kind.persistenceId(id), (key, count) -> count > 1 ? count - 1 : null)
         == null) {
-      usage().recount(views.get(), kind, id);
+      usage().recount(views.get(), kind, id); // The actual usage replaces the reservation.
     }
   }
 

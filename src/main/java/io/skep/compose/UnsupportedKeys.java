@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Reports the keys that no converter has read, as warnings or errors. {@link KnownDifference}
- * covers files read as Compose; this class adds the cases for files read as stack files.
+ * Reports the keys of a Compose or stack file that Skep has not used, as warnings or errors. {@link
+ * KnownDifference} lists how Skep deviates from Docker Compose; this class adds the cases for files
+ * that are read as stack files, as by {@code docker stack deploy}.
  */
 final class UnsupportedKeys {
   private static final String READ_AS_COMPOSE = "--read-as compose honours it";
@@ -44,7 +45,7 @@ final class UnsupportedKeys {
 
   private static final String UNRESOLVED = "docker compose config resolves it";
 
-  /** Keys that a current {@code docker compose config} does not print, with their remedies. */
+  /** Remedies for keys that the output of a current {@code docker compose config} never has. */
   private static final Map<String, String> NOT_PRINTED =
       Map.of(
           "env_file",

@@ -51,8 +51,8 @@ public final class DrainDataRule {
 
   /**
    * Whether a task with this spec would start on another node, without its data on this one. Under
-   * the policy Never it waits for its node, and under Freely it needs no data. A volume's "home" is
-   * the node with its current data.
+   * the data policy Never (never move) it waits for its node, and under MoveFreely it needs no
+   * data. A volume's "home" is the node with its current data.
    */
   public static boolean leavesDataBehind(SwarmView view, ServiceSpec spec, NodeId node) {
     DataPolicy policy = view.dataPolicy(spec, node);

@@ -19,9 +19,7 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
   private final NavigableMap<Long, Set<TaskId>> openSlots = new TreeMap<>();
   private long completedSlots;
 
-  /**
-   * Must be created after a full plan has stopped the tasks of the job's other runs (revisions).
-   */
+  /** Requires that a full plan has stopped the tasks of the job's other runs (revisions). */
   IncrementalJobPlanner(ServiceContext service, ReplicatedJob job) {
     this.job = job;
     this.runRevision = service.service().revision();
@@ -36,7 +34,7 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
       return true;
     }
     openSlots.computeIfAbsent(task.slot(), number -> new HashSet<>()).add(id);
-    return task.slot() >= completedSlots;
+    return task.slot() >= completedSlots; // A change in a skipped slot needs a full plan.
   }
 
   @Override
@@ -57,6 +55,7 @@ final class IncrementalJobPlanner implements IncrementalPlanner {
         Objects.requireNonNull(openSlots.get(number)));
   }
 
+  /** Whether all tasks have ended, and all that were not told to stop ("wanted") succeeded. */
   private static boolean isDone(SlotTasks slot) {
     return slot.tasks().stream().allMatch(SlotTask::hasEnded)
         && slot.wantedTasks().stream().allMatch(task -> task.task().state() == TaskState.COMPLETE);

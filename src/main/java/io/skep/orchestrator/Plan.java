@@ -69,7 +69,6 @@ public record Plan(List<PlannedCommand> commands, @Nullable Instant wakeAt) {
       commands.add(plannedCommand);
     }
 
-    /** Whether this plan already changes the desired state of the task. */
     boolean changesDesiredState(SlotTask task) {
       return tasksWithStateChange.contains(task.id());
     }

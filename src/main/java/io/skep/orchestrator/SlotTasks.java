@@ -21,7 +21,6 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
   static final Comparator<Slot> ORDER =
       Comparator.comparingLong(Slot::number).thenComparing(slot -> String.valueOf(slot.node()));
 
-  /** Reads these tasks, which must exist in the view. */
   static SlotTasks of(SwarmView view, Slot slot, Collection<TaskId> ids) {
     return new SlotTasks(
         slot,
@@ -65,6 +64,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return sorted;
   }
 
+  /** Returns the "wanted" tasks: those whose desired state is to run, even if they have ended. */
   List<SlotTask> wantedTasks() {
     return tasks.stream().filter(SlotTask::isWanted).toList();
   }
@@ -73,7 +73,7 @@ record SlotTasks(Slot slot, List<SlotTask> tasks) {
     return tasks.getLast();
   }
 
-  /** Whether one of the tasks is running, and is also desired to run. */
+  /** Whether one of the tasks is running, and its desired state is running too. */
   boolean isRunning() {
     return tasks.stream().anyMatch(task -> task.task().isRunning());
   }

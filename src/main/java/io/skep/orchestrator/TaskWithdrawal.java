@@ -34,6 +34,7 @@ final class TaskWithdrawal {
   /** Returns the final status of a task that must leave the node; empty if it stays. */
   Optional<TaskStatus> withdrawnStatus(Versioned<Task> entry, Instant now) {
     Task task = entry.value();
+    // A task is runnable if it should run and has not ended.
     if (node.value().conditions().isEmpty() || !task.isRunnable() || !isUnstarted(task)) {
       return Optional.empty();
     }
@@ -81,7 +82,7 @@ final class TaskWithdrawal {
       return TaskState.STARTING.isAfter(task.state());
     }
     if (task.status().awaitsDisk()) {
-      return true; // An agent starts no container until it has stored this state on disk.
+      return true; // The agent starts no container until it has stored the task's state on disk.
     }
 
     ContainerStatus container = task.status().containerStatus();

@@ -25,11 +25,11 @@ public final class AssignmentAssembler {
     Assignments assembled =
         new Assignments(
             part.term(),
-            part.generation(),
-            part.complete(),
+            part.generation(), // counts the leader's assignments to this node
+            part.complete(), // whether these are all of the node's tasks, not just changes
             tasks,
-            part.dropped(),
-            part.position());
+            part.dropped(), // removed tasks
+            part.position()); // the end of the leader's event log
     tasks.clear();
     return Optional.of(assembled);
   }

@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Determines which events destroy the encryption keys of secrets, configs and webhooks. */
+/** Determines which events destroy the keys of secrets, configs and webhook subscriptions. */
 public final class DestroyedKeys {
   private static final Set<EntityKind> KINDS =
       EnumSet.of(
@@ -37,7 +37,7 @@ public final class DestroyedKeys {
       case EmptiedEvent _
           when logged.kind() == EntityKind.SECRET || logged.kind() == EntityKind.CONFIG ->
           eventEntity;
-      // Discarded are the secrets and configs that it was to create and that do not exist.
+      // "Discarded": secrets and configs that the deployment was to create, but that do not exist.
       case DeploymentEnded ended -> ended.discarded().stream();
       default -> logged.archivedState().stream().flatMap(state -> state.destroyedKeys().stream());
     };

@@ -30,7 +30,6 @@ public record LoggedEvent(
     this(index, persistenceId, recorded, null);
   }
 
-  /** Creates an event that is not archived, and may carry the state at the horizon. */
   public LoggedEvent(
       long index, String persistenceId, Recorded<?> recorded, @Nullable DerivedState derived) {
     this(index, persistenceId, recorded, derived, EventPlace.LIVE, null);

@@ -31,14 +31,13 @@ public record NetworkAddresses(
     return vxlans.getFirst();
   }
 
-  /** Returns all subnets as the API shows them. */
   public List<IpamPool> pools() {
     List<IpamPool> all = new ArrayList<>(subnets.stream().map(Subnet::pool).toList());
     all.addAll(ipv6);
     return all;
   }
 
-  /** Allocates an address by the rule of early releases, whose events do not contain it. */
+  /** Allocates an address to replay an early release's event, which did not store the address. */
   Optional<Allocation> allocateLegacy() {
     for (int i = 0; i < subnets.size(); i++) {
       Subnet next = subnets.get(i).allocateLegacy();
@@ -49,7 +48,7 @@ public record NetworkAddresses(
     return Optional.empty();
   }
 
-  /** Returns a free, unreserved address as {@code a.b.c.d/n}; a recently released one last. */
+  /** Returns a free, unreserved address as {@code a.b.c.d/n}, avoiding recently released ones. */
   Optional<String> nextFree(Predicate<String> reserved, Instant now) {
     return subnets.stream().flatMap(subnet -> subnet.nextFree(reserved, now).stream()).findFirst();
   }

@@ -11,7 +11,6 @@ import org.pcollections.PMap;
  * packet marks. The rule must never change, because each manager derives the numbers from the log.
  */
 public record NodeNumbers(PMap<NodeId, Integer> byNode, int last) {
-  /** The highest number, and so the limit on the nodes in the routing mesh. */
   public static final int MAX_NUMBER = 16_000;
 
   static final NodeNumbers NONE = new NodeNumbers(HashTreePMap.empty(), 0);

@@ -45,7 +45,6 @@ public final class ImagePuller {
     return pullOrJoin(new PullKey(TaskWork.image(task), task.registryAuth()));
   }
 
-  /** Pulls another image with the task's credentials, without waiting for the result. */
   public void pullInBackground(AssignedTask task, String image) {
     pullOrJoin(new PullKey(image, task.registryAuth()));
   }

@@ -23,6 +23,7 @@ public final class WaitMessages {
   /** Returns the default message for a step, for when no more specific reason is known. */
   public static String forStep(AssignedTask task, TaskPlan step, boolean pullFinished) {
     return switch (step) {
+      // A pinned image is in no registry, so it is copied from another node.
       case TaskPlan.Prepare _ when !pullFinished && PinnedImage.ofTask(task.spec()).isPresent() ->
           "waiting for another node to send image " + TaskWork.image(task).replaceFirst("@.*", "");
       case TaskPlan.Prepare _ when !pullFinished ->

@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The default route that one of a container's networks offers. Overlays have none of their own, and
- * rely on the gateway network ({@code docker_gwbridge}).
- *
- * @param priority the endpoint's {@code GwPriority}
+ * The default route that one of a container's networks offers, with its {@code GwPriority}.
+ * Overlays have no such route, and rely on the gateway network ({@code docker_gwbridge}).
  */
 record DefaultRoute(Kind kind, int priority) {
   /** Where packets for the outside go. */

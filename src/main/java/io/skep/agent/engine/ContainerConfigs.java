@@ -18,6 +18,7 @@ public final class ContainerConfigs {
         .path("Labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
+    // A later task may reuse a container, so its labels may name an earlier task.
     return new VolumeWriter(name, TaskLabels.withCurrentTask(name, labels), program(config, ""));
   }
 

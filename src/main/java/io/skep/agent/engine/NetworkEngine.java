@@ -40,18 +40,15 @@ public interface NetworkEngine {
   boolean reconcileGateway(String container);
 
   /**
-   * Updates a stopped container's gateway endpoint, so that the engine's DNS does not resolve newer
-   * containers to their gateway addresses. Does nothing if there is no such endpoint.
-   *
-   * @param pendingHostnames the host names of tasks that may start at the same time
+   * Updates a stopped container's gateway endpoint, if any, so that the engine's DNS does not
+   * resolve newer containers to their gateway addresses. {@code pendingHostnames} supplies the host
+   * names of tasks that may start at the same time.
    */
   void beforeStart(String container, Supplier<List<String>> pendingHostnames);
 
   record ListedContainer(String id, String name, boolean running) {}
 
-  /**
-   * Lists all containers, keyed both by ID and by their {@link TaskLabels#STANDALONE_KEY} label.
-   */
+  /** Lists all containers, keyed both by ID and by {@link TaskLabels#STANDALONE_KEY}. */
   Map<String, ListedContainer> containers();
 
   /** Returns the host name of a container; empty if the container is gone. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
-  // With the ID below, identifies the backup volume.
+  // The kind and the operation ID together identify the backup volume.
   private static final String PARKED_KIND = "kept";
   private static final String OPERATION_ID = "adopted";
 

@@ -32,7 +32,7 @@ final class NetworksInUse {
     }
     // Only tasks that should run keep their overlays, because a drained node retains its stopped
     // tasks as history. The engine does not remove a network until its containers have stopped.
-    if (task.desired().isWanted()) {
+    if (task.desired().isWanted()) { // the task should run
       ids.addAll(overlays);
     }
     if (ids.isEmpty() && overlays.isEmpty()) {

@@ -20,7 +20,8 @@ record VolumeUsers(Engine engine) {
   private static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(10);
 
   /**
-   * Returns a refusal if a container prevents the volume from being released.
+   * Returns a refusal if a container prevents the volume from being unmounted. Considers only the
+   * containers of the tasks that {@code isAffected} selects.
    *
    * <p>Removes containers that were never started, because the engine may still process a start
    * request that seemed lost. If this host has rejoined under a new node ID, also stops the

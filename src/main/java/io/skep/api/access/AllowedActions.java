@@ -39,6 +39,7 @@ public final class AllowedActions {
     }
     if (task != null
         && may.test(Verb.EXEC)
+        // false: not a privileged exec
         && allowsAll(rights, () -> RequiredActions.toExec(spec, task, labels, false, references))) {
       abilities.add("exec");
     }

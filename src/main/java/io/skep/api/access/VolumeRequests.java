@@ -19,6 +19,7 @@ final class VolumeRequests {
     SwarmView view = context.view();
     VolumeSpec sent = DockerMapper.read(context.request().json(), VolumeSpec.class);
     VolumeSpec spec = VolumeChanges.validateAndResolve(view, sent);
+    // Services that would mount the volume, and volumes in its group, may be another team's.
     List<Action> sharedNameActions =
         RequiredVolumeActions.toCreateAlongside(
             spec,
@@ -56,13 +57,14 @@ final class VolumeRequests {
         force ? "by force, which keeps its data" : "which destroys its data");
   }
 
+  /** For {@code skep volume release}, which forces a volume off its nodes. */
   static RequestActions release(RequestContext context) throws IOException {
     return context
         .actionsOn(context.resolveObject())
         .describedAs(context.request().body().utf8String());
   }
 
-  /** Describes the request and binds its approval to the text, which therefore must not change. */
+  /** Describes the request. A second person's approval matches by this text, so never reword it. */
   private static RequestActions withDescription(RequestActions routeActions, String text) {
     return routeActions.describedAs(text).withApprovalKey(text);
   }

@@ -35,6 +35,7 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
 
   private static boolean isFrom(String userAgentPrefix, Headers headers, int defaultsVersion) {
     return headers.value("User-Agent").orElse("").startsWith(userAgentPrefix)
+        // Whether the swarm has adopted the default that treats projects as stacks.
         && Default.COMPOSE_COMMANDS.isNewIn(defaultsVersion);
   }
 

@@ -14,10 +14,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Resolves the name or id in a history request to an object, which may have been removed. May read
- * from disk.
- */
+/** Finds the object, possibly removed, that a history request names. May read from disk. */
 public final class HistoryLookup {
   /** Header with the comma-separated ids of previous objects of the same name, newest first. */
   public static final String PREVIOUS_IDS_HEADER = "X-Skep-Earlier";

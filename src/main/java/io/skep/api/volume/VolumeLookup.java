@@ -28,7 +28,7 @@ public final class VolumeLookup {
   /** Finds by ID, name (ignoring case) or ID prefix. Throws 404 if none matches, 400 if several. */
   public static VolumeId find(SwarmView view, String nameOrId) {
     Map<VolumeId, Versioned<Volume>> listed = new HashMap<>(view.shared().volumes().all());
-    listed.values().removeIf(entry -> !entry.value().occupiesName());
+    listed.values().removeIf(entry -> !entry.value().occupiesName()); // as after a forced removal
     return ObjectLookup.find(
             EntityKind.VOLUME,
             nameOrId,

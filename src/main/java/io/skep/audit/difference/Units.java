@@ -29,7 +29,7 @@ final class Units {
     for (int power = PREFIXES.length(); power > 0; power--) {
       for (long base : new long[] {1024, 1000}) {
         long unit = Math.powExact(base, power);
-        if (bytes >= unit && bytes % (unit / 4) == 0) {
+        if (bytes >= unit && bytes % (unit / 4) == 0) { // exact with two decimals
           return BigDecimal.valueOf(bytes).divide(BigDecimal.valueOf(unit)).toPlainString()
               + PREFIXES.charAt(power - 1)
               + (base == 1024 ? "iB" : "B");

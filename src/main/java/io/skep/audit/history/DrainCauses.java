@@ -33,7 +33,7 @@ final class DrainCauses {
   /** Explains why a task on a draining node has not stopped yet; empty for other tasks. */
   static Optional<String> reason(SwarmView view, Task task) {
     return NodeDrain.of(view, task.nodeId())
-        .filter(_ -> task.isRunnable())
+        .filter(_ -> task.isRunnable()) // should run, and has not ended
         .map(
             drain ->
                 "its node is being drained"

@@ -32,7 +32,8 @@ public final class LastGoodRevision {
             .map(RevisionPage.Entry::revision)
             .toList()
             .reversed();
-    // Scaling has no rollout, so revisions with the same task spec are judged as a group.
+    // Scaling has no rollout, so consecutive revisions with the same task spec are judged as a
+    // group: by its newest rollout, and as good if it has none.
     for (int groupStart = 0; groupStart < recent.size(); ) {
       ServiceSpec spec = recent.get(groupStart).spec();
       List<Revision> sameTaskSpec =

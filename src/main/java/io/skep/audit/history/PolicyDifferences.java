@@ -10,7 +10,7 @@ import io.skep.entity.access.Policy;
 import io.skep.model.display.SecretMasking;
 import java.util.List;
 
-/** Compares two access policies rule by rule: roles, grants, and what needs an approval. */
+/** Compares two access policies by roles, grants, and "protection" (what needs an approval). */
 final class PolicyDifferences {
   private PolicyDifferences() {}
 

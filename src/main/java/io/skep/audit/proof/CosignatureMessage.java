@@ -26,7 +26,7 @@ final class CosignatureMessage {
             .put(lengthPrefixed(witness))
             .putLong(time)
             .put(lengthPrefixed(checkpoint.origin()))
-            .putLong(0)
+            .putLong(0) // the subtree's start: a checkpoint covers the whole tree
             .putLong(checkpoint.size())
             .put(checkpoint.root().bytes());
     return Arrays.copyOf(out.array(), out.position());

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
  * therefore small, safe to disclose, and still prove an event whose payload was deleted.
  *
  * @param index in the log, from 1; the leaf's number in the tree is one less
- * @param term the Raft term in which the event was written
- * @param time when it was written, with millisecond precision
+ * @param time when the event was written (in Raft term {@code term}), with millisecond precision
  * @param entity the persistence id
  * @param number the sequence number within the entity
  * @param serializer the id of the payload's serializer

@@ -24,7 +24,6 @@ public final class Hash {
     this.bytes = bytes;
   }
 
-  /** Splits concatenated hashes. */
   public static List<Hash> split(byte[] concatenated) {
     List<Hash> all = new ArrayList<>(concatenated.length / BYTES);
     for (int at = 0; at < concatenated.length; at += BYTES) {
@@ -33,7 +32,6 @@ public final class Hash {
     return all;
   }
 
-  /** The root of the tree with these leaves. */
   public static Hash root(List<Hash> leaves) {
     CompactRange tree = CompactRange.empty();
     leaves.forEach(tree::append);

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param requests in log order; at least one is for a service
  */
 public record StackCommand(List<StackRequest> requests) {
-  /** Allows for the client's registry lookup before each service within one command. */
+  /** The longest gap within one command; allows for the client's registry lookup per service. */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
   /** Separates the stack's name from the first request's ID in {@link #id}. */

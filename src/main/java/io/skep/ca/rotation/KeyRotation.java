@@ -14,11 +14,12 @@ import java.util.Objects;
 /** Which join tokens and keys a client wants to rotate with an update of the swarm. */
 public record KeyRotation(boolean workerToken, boolean managerToken, boolean unlockKey) {
   /**
-   * Returns the command for a swarm update, with the new tokens and keys that the update needs.
-   * Blocks and throws like {@link RootRotationRequest#requestedChange}.
+   * Returns the command for a swarm update, with the new tokens and keys that it needs, encrypted
+   * ({@link Sealed}). Blocks and throws like {@link RootRotationRequest#requestedChange}.
    */
   public UpdateSwarm command(
       SwarmSpec requestedSpec, Cluster cluster, Context context, Instant now) {
+    // With autolock on, create an unlock key on request, or if there is none yet.
     boolean needsKey = requestedSpec.locksManagers() && (unlockKey || cluster.unlockKey() == null);
     return new UpdateSwarm(
         SwarmSpecs.normalizeUpdate(requestedSpec),

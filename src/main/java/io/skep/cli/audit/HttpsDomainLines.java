@@ -19,6 +19,7 @@ final class HttpsDomainLines {
   /** Prints each domain with its certificate's status, unless a past state is being shown. */
   static void print(PrintWriter out, ApiClient api, JsonNode explanation) {
     Matcher subject = SUBJECT.matcher(explanation.path("subject").asText());
+    // The environment variable is set when a past state is being shown.
     if (!subject.matches() || !System.getenv().getOrDefault(PastMoment.AS_OF_ENV, "").isEmpty()) {
       return;
     }

@@ -36,10 +36,8 @@ public interface ArchiveServer extends AutoCloseable {
   }
 
   /**
-   * Serves the swarm's state at a point in time, replacing the state served before.
-   *
-   * @param moment the index of an event in the piece, or an RFC 3339 time
-   * @throws CommandFailed with the name of the piece, if it is missing or damaged
+   * Serves the swarm's state at a moment (an event index or an RFC 3339 time), replacing the state
+   * served before. Throws {@link CommandFailed}, naming the piece, if it is missing or damaged.
    */
   Served serve(Archive archive, Piece piece, String moment);
 

@@ -44,7 +44,7 @@ final class MigrationOptions {
     Endpoint engineEndpoint =
         Endpoint.ofEngine(
             isDockerSocketRedirected() ? SocketPaths.RELOCATED_ENGINE : engine, System.getenv());
-    if (engineEndpoint.tunnel().isPresent()) {
+    if (engineEndpoint.tunnel().isPresent()) { // an ssh:// address
       throw new CommandFailed("--engine: " + engine + " (expected: this host's engine)");
     }
     MigrationFiles files = new MigrationFiles(dataDir.toAbsolutePath());

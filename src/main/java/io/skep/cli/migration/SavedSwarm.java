@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of a Docker Swarm, with everything needed to migrate it to Skep and back. It is stored
- * as JSON, so fields may only be added.
+ * as JSON, so fields may only be added. A slot is one replica of a service.
  *
  * @param settings as {@code GET /swarm} shows them, without the join tokens
  * @param manager the ID of the manager that made the plan and migrates first

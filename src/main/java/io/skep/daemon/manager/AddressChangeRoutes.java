@@ -22,6 +22,7 @@ final class AddressChangeRoutes {
       ActorSystem<?> actors,
       ActorRef<SessionServer.Message> sessions,
       IdSource ids) {
+    // A caller may act as a node if the leader would accept that node's session from its address.
     AddressChangeRoute.HostVerifier hostCheck =
         (node, from) -> SessionServer.checkSession(actors, sessions, node, from);
     return new AddressChangeRoute(manager, context.state(), hostCheck, context.clock(), ids)

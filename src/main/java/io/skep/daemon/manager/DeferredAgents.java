@@ -35,6 +35,7 @@ final class DeferredAgents implements Agents {
   }
 
   private synchronized void enqueue(Consumer<Agents> message) {
+    // Runs the message after the earlier ones; if it throws, the later ones still run.
     CompletionStage<Agents> previous = queueTail;
     queueTail =
         previous.thenAccept(message).handle((done, failure) -> previous).thenCompose(same -> same);

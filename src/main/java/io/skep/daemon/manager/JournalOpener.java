@@ -28,10 +28,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class JournalOpener {
   private JournalOpener() {}
 
-  /**
-   * Returns why a new manager may not join the Raft group yet, or empty if it may. With Cassandra,
-   * it must first have read the swarm's events from the database.
-   */
+  /** Returns why a new manager may not join Raft yet: it must first read Cassandra's events. */
   public static Optional<String> joinBlocker(ManagerSystem system, Config config) {
     return JournalLocation.selectsCassandra(config) ? system.notLoadedReason() : Optional.empty();
   }
@@ -48,6 +45,7 @@ public final class JournalOpener {
       Credentials credentials,
       NodeAuthorizer nodeAuthorizer,
       GroupConfig.Start start) {
+    // Fails if the journal's location has changed.
     JournalLocation.recordOrCheck(swarmDir, actors.settings().config());
     RaftJournalConfig config =
         RaftJournalConfig.of(actors.settings().config().getConfig("skep.raft-journal"))

@@ -56,6 +56,7 @@ final class ManagerSearch {
             .limit(MAX_LEARNED_ADDRESSES)
             .toList();
     for (Found manager : choose(raftGroup.members(), self.nodeId(), found)) {
+      // Remember the manager's control address, and point Raft at its Raft address.
       hints.announce(new NodeId(manager.node()), manager.control());
       raftGroup.redirect(manager.node(), manager.raft());
     }

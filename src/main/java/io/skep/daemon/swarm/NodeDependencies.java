@@ -25,12 +25,12 @@ record NodeDependencies(
     DaemonOptions options,
     Path directory,
     InstantSource clock,
-    ForwardedApi api,
+    ForwardedApi api, // serves the requests that other managers forward
     Duties.DaemonContext leaderDependencies,
-    @Nullable ApiSockets sockets,
-    NodeImages images,
+    @Nullable ApiSockets sockets, // serves the API on sockets that are mounted into tasks
+    NodeImages images, // tracks image use, for the cleanup of old images
     NodeLogins logins,
-    BackupWatch backups,
+    BackupWatch backups, // detects when this host's backups stop succeeding
     Consumer<NodeRole> onCertRenewed) {
 
   /** The directory in which {@code skep migrate} keeps its data for a return to Docker Swarm. */

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param signingError why it does not sign its event log
  * @param replayMismatch how its view differs from a replay of its log
  * @param elections detects frequent leader elections
+ * @param limits the configured limits on the size and number of objects
  * @param duties the status of the leader's control loops; empty on other managers
  * @param diskForecast forecasts the growth of its log; reads from disk
  */

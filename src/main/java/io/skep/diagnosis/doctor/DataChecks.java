@@ -20,7 +20,7 @@ final class DataChecks {
     List<Check> checks = new ArrayList<>();
     List<String> names = view.serviceNames().keySet().stream().sorted().toList();
     names.stream()
-        .flatMap(name -> DataFault.of(view, name).stream().limit(1))
+        .flatMap(name -> DataFault.of(view, name).stream().limit(1)) // each service's worst fault
         .limit(MAX_NAMES)
         .forEach(
             fault ->
@@ -29,6 +29,7 @@ final class DataChecks {
                         "data",
                         "%s. See \"skep why %s\"."
                             .formatted(fault.reason(), fault.slotUse().service()))));
+    // Services whose only replica may be rescheduled to a node that lacks its volume.
     List<String> atRisk =
         names.stream()
             .filter(

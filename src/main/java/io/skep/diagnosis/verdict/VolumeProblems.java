@@ -20,7 +20,7 @@ public final class VolumeProblems {
 
   private VolumeProblems() {}
 
-  /** Describes the visible volumes' problems, and the managers missing their drivers. */
+  /** Describes the visible volumes' problems, and names the managers that lack their drivers. */
   public static List<String> of(SwarmView view, Predicate<Volume> isVisible) {
     List<String> problems = new ArrayList<>();
     Set<String> drivers = new TreeSet<>();

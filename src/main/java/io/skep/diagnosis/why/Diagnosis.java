@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of {@code skep why}.
+ * An answer of {@code skep why}, which explains how an object came to be in its state.
  *
  * @param chain the causing events that the client may see; not empty
  * @param health null for a removed object, or for a kind without a health verdict

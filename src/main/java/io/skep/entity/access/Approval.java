@@ -69,7 +69,7 @@ public record Approval(
     return new Approval(asked, approver, expiresAt, State.USED, event.attempt(), "");
   }
 
-  Approval reopen() {
+  Approval reopen() { // for an approved request that then failed to start
     return new Approval(asked, approver, expiresAt, State.APPROVED, "", "");
   }
 }

@@ -15,11 +15,7 @@ import java.util.Map;
 public sealed interface DataEvent {
   List<String> services();
 
-  /**
-   * The volume that an event applies to.
-   *
-   * @param version the event is ignored unless the volume's record still has this version
-   */
+  /** An event's volume. The event is ignored unless the volume's record has this version. */
   record Target(String volume, DataHost host, List<String> services, long version) {
     public Target {
       services = List.copyOf(services);
@@ -40,7 +36,7 @@ public sealed interface DataEvent {
     }
   }
 
-  /** The node has the volume; {@code replaced} if not the recorded one, as after a restore. */
+  /** The node has the volume with this ID; {@code replaced} if it is not the recorded one. */
   record VolumeSeen(Target target, String id, CopyState state, boolean replaced)
       implements OfVolume {}
 
@@ -48,9 +44,8 @@ public sealed interface DataEvent {
   record VolumeLost(Target target, CopyState state, String movedTo) implements OfVolume {}
 
   /**
-   * Tasks may start with an empty volume in place of a lost one.
-   *
-   * @param asked true if an operator decided this, false if the services' data policy label did
+   * Tasks may start with an empty volume in place of a lost one. {@code asked} is true if an
+   * operator decided this, and false if the services' data policy label did.
    */
   record VolumeGivenUp(Target target, boolean asked) implements OfVolume {}
 
@@ -73,9 +68,8 @@ public sealed interface DataEvent {
   }
 
   /**
-   * Slots switch back to older copies of their volumes on a host.
-   *
-   * @param replaced the host's volumes that were renamed to make way: old name to new name
+   * Slots switch back to older copies of their volumes on a host. {@code replaced} maps the old to
+   * the new name of each volume on the host that was renamed to make way.
    */
   record SlotsReturned(DataHost host, List<Returned> volumes, Map<String, String> replaced)
       implements DataEvent {
@@ -90,7 +84,7 @@ public sealed interface DataEvent {
     }
   }
 
-  /** A volume that a slot switches back to; {@code copy} is the old copy's stored name. */
+  /** A volume that a slot ({@code user}) switches back to, and its old copy's stored name. */
   record Returned(SlotUse user, String volume, String copy) {}
 
   /** An operator accepted that a service has lost data, or left data behind on another node. */

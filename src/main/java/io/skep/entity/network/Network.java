@@ -20,7 +20,6 @@ public record Network(
     this(spec, createdAt, HashTreePMap.empty(), removed);
   }
 
-  /** Returns the name; empty if the spec has none. */
   public String name() {
     String name = spec.name();
     return name == null ? "" : name;

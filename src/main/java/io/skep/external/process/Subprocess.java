@@ -33,9 +33,8 @@ public record Subprocess(String name, Duration timeout, int maxOutputBytes) {
   }
 
   /**
-   * Runs the program until it has exited and closed its output.
-   *
-   * @throws IOException if it cannot start or exceeds a limit, but not for its exit status
+   * Runs the program until it has exited and closed its output. Throws {@link IOException} if the
+   * program cannot start or exceeds a limit, but not for a nonzero exit status.
    */
   public Result run(ProcessBuilder program, String stdin) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();

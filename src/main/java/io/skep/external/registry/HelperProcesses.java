@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs Docker's credential helpers for the Skep daemon, with only this environment, and kills them
- * and their children at the timeout. Errors never quote what a helper prints, since that may be a
- * secret, and they reach logs and the errors of tasks.
+ * Runs Docker's credential helpers for the Skep daemon, with only the given environment, and kills
+ * them and their children at the timeout. Errors never quote a helper's output, which may be a
+ * secret, because errors appear in logs and in the status of tasks.
  */
 record HelperProcesses(Map<String, String> environment, Duration timeout)
     implements DockerConfig.HelperRunner {

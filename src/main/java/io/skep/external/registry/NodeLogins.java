@@ -78,7 +78,7 @@ public final class NodeLogins {
         loginsByServer.computeIfAbsent(
             DockerConfig.server(image),
             server -> new OwnLogin(server, settings, environment, nanoClock));
-    OwnLogin.Lookup lookup = source.get("");
+    OwnLogin.Lookup lookup = source.get(""); // "": no login has been refused yet
     String refusedLogin = "";
     // The node's cached login may have expired, so look it up again after a refusal.
     for (int round = 0; round < 2 && hasUntriedLogin(lookup, refusedLogin); round++) {

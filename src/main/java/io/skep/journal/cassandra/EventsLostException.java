@@ -12,7 +12,7 @@ final class EventsLostException extends RuntimeException {
 
   private EventsLostException(LostRows loss, String reporter, boolean confirmed) {
     super(
-        "it has lost "
+        "it has lost " // "it" is Cassandra
             + loss.describe()
             + (reporter.isEmpty() ? "" : ", as manager " + reporter + " reports")
             + "; run 'skep journal check' on "

@@ -33,6 +33,7 @@ record LostRows(String entity, long from, long to, long term) {
   String describe() {
     var events = from == to ? "event " + from : "events " + from + " to " + to;
     if (!isInLog()) {
+      // The per-entity table is named "messages".
       return events + " of " + entity + " in the table messages";
     }
     return events + " of the log" + (term == 0 ? "" : " (term " + term + ")");

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The new journal that a copy writes its events to. No swarm can start from the journal before
- * {@link #complete} is called. Not thread-safe.
+ * The new journal (event store) when a swarm's events are copied between the built-in journal and
+ * Cassandra. No swarm can start from it before {@link #complete} is called. Not thread-safe.
  */
 public interface EventTarget extends AutoCloseable {
 

@@ -30,17 +30,14 @@ public record ServiceCount(
     return running >= desired;
   }
 
-  /**
-   * Whether the service runs as many tasks as before a node's downtime, or all that it desires now.
-   * A service that was short of tasks before need not gain any.
-   */
+  /** Whether as many tasks run as before the node's downtime, or all that are now desired. */
   public boolean hasRecovered(ServiceCount before) {
     return running >= Math.min(desired, before.running);
   }
 
   /**
-   * Returns the count to recover to if an interrupted command has lost the earlier one: all desired
-   * tasks, or the current count if tasks may have ended without being restarted.
+   * Returns the count to wait for if the one from before the downtime was lost, as by an interrupt:
+   * all desired tasks, or the current count if tasks may have ended without being restarted.
    */
   public ServiceCount assumedBaseline() {
     return alwaysRestarts

@@ -46,6 +46,6 @@ public record ContainerEndpoint(
 
   /** Returns the address without the prefix length; empty if there is none. */
   public String ip() {
-    return new AllocatedAddress(new NetworkId("any"), address).ip();
+    return new AllocatedAddress(new NetworkId("any"), address).ip(); // The network is irrelevant.
   }
 }

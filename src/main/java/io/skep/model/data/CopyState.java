@@ -14,7 +14,7 @@ public enum CopyState {
   REMOVED,
   /** The volume's files were deleted while no task was running. */
   EMPTIED,
-  /** The volume was moved to another host, but the event log lacks that, as after a restore. */
+  /** The volume was moved to another host, but a restored event log lacks that move. */
   MOVED;
 
   /** Whether the volume had files, or may have had some, and its node cannot find them. */
@@ -32,7 +32,7 @@ public enum CopyState {
     return this == REMOVED || this == EMPTIED;
   }
 
-  /** Returns the state as the predicate of a sentence about the volume. */
+  /** Returns a phrase that completes "The volume ...". */
   public String describe(String movedTo) {
     return switch (this) {
       case UNKNOWN -> "exists";

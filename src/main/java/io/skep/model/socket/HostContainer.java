@@ -37,12 +37,12 @@ public record HostContainer(
     return ComposeService.fullName(label(ComposeLabels.PROJECT), label(ComposeLabels.SERVICE));
   }
 
-  /** Whether Compose created this container, by that time, for what became this stack service. */
+  /** Whether Compose created this container by {@code time}, for what is now this stack service. */
   public boolean isPredecessorOf(String service, Instant time) {
     return isFromComposeUp() && stackServiceName().equals(service) && !created.isAfter(time);
   }
 
-  /** Whether this is a task's container with this slot name or Compose-style name. */
+  /** Whether this is a task's container, named by {@code SERVICE.SLOT} or by its Compose name. */
   boolean isTaskNamed(String requestedName) {
     return service().isPresent()
         && (name.replaceFirst("\\.[^.]*$", "").equals(requestedName)

@@ -10,10 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Warnings of a deployment plan that have the same message for different keys or services.
+ * Warnings of a deployment plan with the same message, summarized in one line of {@code text}.
  *
- * @param text a single line that summarizes the warnings
- * @param subjects the keys or services; empty if the warning does not start with one
+ * @param subjects the keys or services concerned; empty if the warning does not start with one
  * @param changesBehaviour false if the services behave the same with and without these keys
  */
 public record WarningGroup(String text, List<String> subjects, boolean changesBehaviour) {

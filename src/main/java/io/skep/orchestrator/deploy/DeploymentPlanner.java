@@ -31,6 +31,7 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
         : new Plan(List.of(), null);
   }
 
+  /** Returns the deployments to replan. A task's event affects those that change its service. */
   @Override
   public Set<DeploymentId> affectedKeys(SwarmView before, SwarmView after, LoggedEvent event) {
     if (allKeys(after).isEmpty() || event.kind() != EntityKind.TASK) {
@@ -42,7 +43,7 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
         .filter(it -> !it.isRunnable() || it.state().isTerminal())
         .flatMap(it -> ExclusiveResources.writableStorage(it.spec()).findAny())
         .isPresent()) {
-      // A deployment of any stack may be waiting for this task to release its storage.
+      // The task is stopping or has ended, and any deployment may be waiting for its storage.
       return allKeys(after);
     }
     String service = state.map(Task::serviceName).orElse("");

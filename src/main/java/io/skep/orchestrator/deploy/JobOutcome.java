@@ -31,7 +31,7 @@ public final class JobOutcome {
             .filter(task -> task.revision() == job.revision())
             .toList();
     List<Task> done = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).toList();
-    if (job.runsNoTasks()) {
+    if (job.runsNoTasks()) { // stopped, rolled back, or scheduled and not yet due
       return true;
     }
     ReplicatedJob replicated = requireNonNull(job.spec().mode()).replicatedJob();
@@ -41,6 +41,7 @@ public final class JobOutcome {
     }
     Set<NodeId> nodes =
         done.stream().map(task -> requireNonNull(task.nodeId())).collect(Collectors.toSet());
+    // A global job needs a completed task on each node where a task may still run or has run.
     return !done.isEmpty()
         && tasks.stream()
             .filter(task -> task.isRunnable() || task.outcome().countsAsJobRun())

@@ -37,7 +37,7 @@ public record ViewDigest(String version, SortedMap<String, String> parts) {
     parts.put("networks", hashEntries(view.shared().networks()));
     parts.put("cluster volumes", hashEntries(view.shared().volumes().all()));
     parts.put("addresses", hashValue(view.shared().addresses()));
-    parts.put("homes of volumes", hashEntries(view.shared().homes().services())); // where each is
+    parts.put("homes of volumes", hashEntries(view.shared().homes().services())); // their hosts
     parts.put("local volumes", hashEntries(view.shared().localVolumes().byName()));
     parts.put("node numbers", hashValue(view.shared().nodeNumbers()));
     return new ViewDigest(ViewCodeVersion.current(), parts);

@@ -24,9 +24,8 @@ final class FirewallSources {
   private FirewallSources() {}
 
   /**
-   * Returns one address from each of the first few source ranges.
-   *
-   * @param gateways the host's IPv4 addresses in bridges; a range with one is meant for containers
+   * Returns one address from each of the first few source ranges. Skips ranges that contain one of
+   * the {@code gateways} (the host's IPv4 addresses in bridges), as they are meant for containers.
    */
   static List<String> sampleAddresses(
       List<Firewall> firewalls, boolean ipv6, List<String> gateways) {

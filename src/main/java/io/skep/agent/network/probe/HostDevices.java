@@ -12,10 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A host's network devices, oldest first. {@code uplink} names the device with the default route,
- * and is empty if there is none.
- */
+/** A host's network devices, oldest first, and the name of its default route's device (or ""). */
 public record HostDevices(List<Device> all, String uplink) {
   /** A router may have a million routes, but a default route is listed early. */
   private static final int MAX_ROUTES = 20_000;
@@ -34,6 +31,7 @@ public record HostDevices(List<Device> all, String uplink) {
     }
   }
 
+  /** Reads the devices of this thread's network namespace, which {@code Links} calls PID 0. */
   public static HostDevices read() throws IOException {
     Links links = Links.read(0);
     List<Device> all = new ArrayList<>();

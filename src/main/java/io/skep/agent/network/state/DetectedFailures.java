@@ -6,10 +6,8 @@ import java.util.Set;
 import org.pcollections.PMap;
 
 /**
- * The failures that a node has detected on its own since the leader's last update.
- *
- * @param tasks the IDs of tasks whose containers have ended
- * @param nodes the IDs of nodes whose hosts are dead or have lost their overlay networks
+ * The failures that a node has detected on its own since the leader's last update: the IDs of tasks
+ * whose containers have ended, and of nodes whose hosts are dead or have lost their overlays.
  */
 public record DetectedFailures(Set<String> tasks, Set<String> nodes) {
   public static final DetectedFailures NONE = new DetectedFailures(Set.of(), Set.of());

@@ -69,7 +69,6 @@ public final class SocketDuplex implements Duplex {
     channel.shutdownOutput();
   }
 
-  /** Makes reads return the end of the stream; writing is still possible. */
   public void shutdownInput() {
     try {
       channel.shutdownInput();

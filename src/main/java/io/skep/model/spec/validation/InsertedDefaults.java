@@ -14,6 +14,7 @@ public final class InsertedDefaults {
 
   /** Returns the sent spec, with the stored value for each part that the client did not change. */
   public static ServiceSpec removeFrom(ServiceSpec sent, ServiceSpec stored) {
+    // The stored spec as inspect shows it: with defaults, and with unparsable values replaced.
     ServiceSpec displayed = ServiceSpecs.withDefaults(StrictFields.parsableByClients(stored));
     return new ServiceSpec(
         sent.name(),

@@ -7,10 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the nodes have reported about the images of a stack.
- *
- * @param imagesByNode the requested images that each responding node has
- * @param registries the registry's response to each node that queried it, by service name
+ * What the nodes have reported about the images of a stack: which of the images each responding
+ * node has, and, by service name, the registry's response to each node that queried it.
  */
 public record ImageFacts(
     Map<NodeId, List<FoundImage>> imagesByNode, Map<String, List<RegistryResponse>> registries) {

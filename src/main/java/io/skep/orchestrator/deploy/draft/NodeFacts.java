@@ -83,7 +83,6 @@ record NodeFacts(SwarmView view, Inventories inventories) {
     return joinFirstFew(nodes.stream().map(this::name).sorted().toList());
   }
 
-  /** Joins the first few items with commas, and counts the rest. */
   static String joinFirstFew(List<String> items) {
     return items.stream().limit(MAX_LISTED).collect(Collectors.joining(", "))
         + (items.size() > MAX_LISTED ? " and " + (items.size() - MAX_LISTED) + " more" : "");

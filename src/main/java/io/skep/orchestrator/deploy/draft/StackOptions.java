@@ -14,9 +14,9 @@ import java.util.Optional;
  * @param prune whether to remove services that are not in the files, and old secrets and configs
  * @param resolvedImages the digests and platforms that registries have reported
  * @param keepDigests whether a service keeps its digest as long as its image name is unchanged
- * @param registryAuth the credentials by image; a service without any keeps its own
+ * @param registryAuth the credentials by image; if there are none, a service keeps its stored ones
  * @param keepsVolumes whether changed services are to keep their anonymous volumes
- * @param keptImages which Compose services keep their image although its tag has a newer one
+ * @param keptImages which Compose services keep their image even if its tag now names a newer one
  * @param pins the images that are deployed by ID instead of from a registry, by service name
  */
 public record StackOptions(
