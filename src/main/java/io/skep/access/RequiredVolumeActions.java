@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the extra actions that a client must be allowed to create or mount a cluster volume.
+ * Computes the extra permissions (actions) needed to create or mount a cluster volume.
  *
  * <p>A mount names a volume or group that may be created later, so labels alone cannot keep teams
  * apart. Creating and mounting therefore both need the right to the name, as for a local volume.
@@ -51,7 +51,7 @@ public final class RequiredVolumeActions {
           Immutable.sortedOrEmpty(references.secret(each.secret()).labels());
       actions.add(new Action(Verb.USE, Kind.SECRET, labels));
     }
-    if (HostAccess.isGrantedBy(volume)) {
+    if (HostAccess.isGrantedBy(volume)) { // driver options, mount flags or a block device
       actions.add(clusterVolumeAction(Verb.PRIVILEGED, volume.labels()));
     }
     return actions;

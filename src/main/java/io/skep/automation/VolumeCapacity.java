@@ -38,6 +38,7 @@ final class VolumeCapacity {
     return max;
   }
 
+  /** Whether the service's live tasks use the volume, or none does and it accepts tasks. */
   private static boolean isAvailableTo(SwarmView view, VolumeId volume, ServiceId service) {
     Volumes all = view.shared().volumes();
     List<Task> users =

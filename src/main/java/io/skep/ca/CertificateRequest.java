@@ -11,11 +11,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * A new key pair of a node and the request to certify it. The subject in the request is ignored:
- * the authority sets the subject from the identity that it has verified.
- *
- * @param key PEM of PKCS #8; it never leaves the node
- * @param request PEM of PKCS #10
+ * A node's new private key (PKCS #8), which never leaves the node, and the request to certify it
+ * (PKCS #10), both in PEM. The CA ignores the request's subject and sets the identity it verified.
  */
 public record CertificateRequest(String key, String request) {
   private static final X500Name PLACEHOLDER_SUBJECT = new X500Name("CN=swarm-node");

@@ -17,9 +17,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fast path that creates services on the caller's thread, because starting an actor and
- * recovering it from no events costs more than the write. The next command starts the actor.
- * Thread-safe.
+ * A fast path that creates services on the caller's thread, because starting the service's
+ * persistent actor, which has no events to recover, costs more than the write. The next command
+ * starts the actor. Thread-safe.
  */
 public final class CreationFastPath {
   /** The one journal operation that the fast path needs. */
@@ -53,7 +53,7 @@ public final class CreationFastPath {
     if (!(route.command() instanceof ServiceCommand command)
         || route.answer().isDone()
         || view.service(new ServiceId(route.id())).isPresent()
-        || !(new ServiceDecider(route.id()).decide(null, command)
+        || !(new ServiceDecider(route.id()).decide(null, command) // null: no state yet
             instanceof Decision.Accepted<ServiceEvent> accepted)
         || accepted.events().isEmpty()) {
       return false;

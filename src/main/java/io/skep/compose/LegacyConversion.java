@@ -22,10 +22,11 @@ final class LegacyConversion {
   static List<StackService> withLegacySpecs(
       List<StackService> services, Project project, JsonNode model) {
     List<Value> declared = project.model().get("services").entries();
-    if (!project.usesSkep05Rules()
+    if (!project.usesSkep05Rules() // not a Compose file converted by the 0.5.0 rules
         || declared.stream().noneMatch(each -> hasLegacyRules(project, each))) {
       return services;
     }
+    // The second conversion has its own findings, in which keys unknown to 0.4.0 are errors.
     Findings findings = new Findings();
     Project legacy =
         new Project(

@@ -45,6 +45,7 @@ final class PortClaims {
       // Two services may share a port in host mode, because they can be on different nodes.
       if (!first.serviceName().equals(own.serviceName())
           && !(first.inHostMode() && own.inHostMode())) {
+        // reports an error, with what was expected
         published.refuse("not that of " + first.serviceName(), KnownDifference.SHARED_PORT);
       }
     }

@@ -11,9 +11,8 @@ import java.util.function.Predicate;
  * The facts about a swarm that affect how a Compose file is converted.
  *
  * @param features whether the swarm's data format version allows a feature
- * @param defaults whether the swarm has adopted a newer default behaviour
- * @param hasNetwork whether a network with the given name exists
- * @param hosts the nodes' host names; the first is the default for services that must be pinned
+ * @param defaults whether the swarm has adopted a default behaviour of a newer Skep release
+ * @param hosts the nodes' host names; the first is the default for services bound to one host
  * @param hostOf the host of a task of each service of the stack, by full service name
  * @param ports the ports that services outside the stack publish
  */
@@ -34,6 +33,7 @@ public record SwarmFacts(
     ports = Set.copyOf(ports);
   }
 
+  /** Whether a new stack follows Compose's rules, unless its files are written for Swarm. */
   boolean defaultsToCompose() {
     return defaults.test(Default.COMPOSE_SEMANTICS);
   }

@@ -16,7 +16,7 @@ record Warnings(Settings settings, SwarmHost host) {
     host.activeSwarm()
         .ifPresent(
             swarm -> all.addAll(StorageFormatRules.inactiveFeatureNotices(swarm.view().current())));
-    // If the swarm stores the problems that nodes report, a manager lists these for all nodes.
+    // A manager (it has an active swarm) lists these for all nodes if the swarm stores conditions.
     if (host.activeSwarm()
         .filter(it -> it.view().current().supports(Feature.NODE_CONDITIONS))
         .isEmpty()) {

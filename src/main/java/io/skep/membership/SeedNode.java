@@ -70,10 +70,7 @@ final class SeedNode {
     return now - since > settings.seedTimeout().toNanos();
   }
 
-  /**
-   * On the seed: removes members whose node has joined again at another address, and those that
-   * have been unreachable for too long.
-   */
+  /** On the seed: removes members that rejoined at another address or stayed unreachable. */
   void removeStaleMembers(GossipInstance instance) {
     MembershipView view = instance.view();
     unreachableSince.keySet().retainAll(view.unreachable());
@@ -86,6 +83,7 @@ final class SeedNode {
       unreachableSince.forEach(
           (each, since) -> {
             if (now - since > removeAfterNanos
+                // The seed timeout applies if the member keeps Pekko from removing another.
                 || (now - since > seedTimeoutNanos && view.blocksRemoval(each))) {
               instance.down(each.address());
             }

@@ -34,13 +34,12 @@ public sealed interface DeploymentAction {
     }
   }
 
-  /** Changes a secret or config. */
   record ToSecretOrConfig(StackChanges.SharedObject object, PayloadCommand command)
       implements DeploymentAction {}
 
   /**
    * Returns the command that records a rejection of this one; empty if planning again is enough. A
-   * rejection fails the deployment, unless it is rolling back or only cleaning up.
+   * rejection fails the deployment, unless it is rolling back or only removing an unused object.
    */
   default Optional<DeploymentCommand> onRejection(Rejection rejection, boolean rollingBack) {
     if (rejection instanceof ObjectRejection.OutOfSequence) { // the object has changed meanwhile

@@ -12,9 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a node's drain, computed from the swarm's state.
- *
- * @param tasks the tasks that were on the node when the drain began, unless since deleted
+ * The progress of a node's drain, computed from the swarm's state. Lists the tasks that were on the
+ * node when the drain began, unless they have since been deleted.
  */
 public record DrainProgress(NodeDrain drain, List<TaskProgress> tasks) {
   /** Where a task is on its way off the node. */
@@ -37,7 +36,7 @@ public record DrainProgress(NodeDrain drain, List<TaskProgress> tasks) {
    *
    * @param reason an explanation of the phase; may be empty
    * @param to the node of the replacement, if any
-   * @param overdue whether the task was still on the node at the deadline
+   * @param overdue whether the task was still on the node at the drain's deadline
    * @param stays whether the task is running, and cannot be replaced before the deadline
    */
   public record TaskProgress(

@@ -27,8 +27,8 @@ final class GlobalPlan {
   }
 
   /**
-   * Returns the slots for which later plans may be incremental; none while a task waits to start on
-   * a paused node or to stop on a draining one, so that the next plan considers all slots again.
+   * Adds the service's commands to its plan. Returns the slots that the next plan may handle
+   * incrementally; none while a task waits to start on a paused node or to stop on a draining one.
    */
   List<SlotTasks> plan() {
     Set<NodeId> filledNodes = new HashSet<>();
@@ -59,16 +59,16 @@ final class GlobalPlan {
               && acceptsTasks(node.value())
               && mayStay(id, node.value())) {
             long causeIndex = Math.max(service.desiredStateIndex(), node.index());
-            service.createAndStart(0, id, causeIndex);
+            service.createAndStart(0, id, causeIndex); // global tasks have slot number 0
           }
         });
     rollingUpdate.plan(updatable, needingTask);
-    rollingUpdate.stopSurplus(paused);
+    rollingUpdate.stopSurplus(paused); // no update; only stops a slot's redundant tasks
     draining.forEach(new GlobalDrain(service, all)::plan);
     boolean hasLeavingTask = draining.stream().anyMatch(SlotTasks::isRunning);
     boolean hasWaitingTask =
         paused.stream()
-            .flatMap(slot -> slot.wantedTasks().stream())
+            .flatMap(slot -> slot.wantedTasks().stream()) // the tasks that should run
             .anyMatch(task -> task.task().desired() == TaskState.READY);
     return hasWaitingTask || hasLeavingTask ? List.of() : updatable;
   }

@@ -14,11 +14,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A task that may still be running, and the replacement that a node drain has created for it. Until
- * the old task is told to stop, the replacement is hidden from the restart and update logic, so its
- * failures use up no restart attempts and pause no update.
+ * A task that may still be running, and the replacement that a node drain has created in the same
+ * slot (replica). Until the old task is told to stop, the replacement is hidden from the restart
+ * and update logic, so its failures use up no restart attempts and pause no update.
  */
 record Handover(SlotTask old, SlotTask replacement) {
+
+  /** Finds pairs that both should run, unless the old task ended or must leave its node at once. */
   static List<Handover> findIn(ServiceContext context, SlotTasks slot) {
     List<Handover> all = new ArrayList<>();
     List<SlotTask> desiredTasks = slot.tasks().size() < 2 ? List.of() : slot.wantedTasks();
@@ -42,8 +44,8 @@ record Handover(SlotTask old, SlotTask replacement) {
   }
 
   /**
-   * Creates the replacement of a task. An outdated task is replaced with its own spec, because a
-   * drain must not roll out the current one, which may be why an update is paused.
+   * Creates the replacement of a task. An outdated task is replaced by a copy with the old spec,
+   * because a drain must not roll out the current spec, which may be why an update is paused.
    */
   static void begin(ServiceContext context, SlotTask old, Instant notBefore, long causeIndex) {
     Task task = old.task();

@@ -13,10 +13,9 @@ import io.skep.model.VolumeId;
 
 /** A command that one of the leader's planners wants sent, with the event that caused it. */
 public sealed interface PlannedCommand {
-  /** Returns the index of the event that caused the command. */
+  /** Returns the log index of the event that caused the command. */
   long cause();
 
-  /** Returns the cause to store with the resulting events. */
   default Cause recordedCause() {
     return Cause.event(cause());
   }
@@ -37,7 +36,7 @@ public sealed interface PlannedCommand {
   }
 
   record ToService(ServiceId id, ServiceCommand command, long cause) implements PlannedCommand {
-    /** An automatic change starts a new chain of causes, like a user request, with its reason. */
+    /** A change by automation, such as autoscaling, is its own cause, like a user request. */
     @Override
     public Cause recordedCause() {
       return command instanceof ServiceCommand.ChangeAutomatically change
@@ -50,10 +49,10 @@ public sealed interface PlannedCommand {
 
   record ToCluster(ClusterCommand command, long cause) implements PlannedCommand {}
 
-  /** A command of a stack deployment; {@code origin} describes the request that started it. */
+  /** A command of a stack deployment; {@code origin} is from the request that started it. */
   record OfDeployment(DeploymentCause source, Meta origin, DeploymentAction command, long cause)
       implements PlannedCommand {
-    /** Returns the command's metadata. Changes that a user requested carry that user's name. */
+    /** Returns the command's metadata. Only forward changes are attributed to the user. */
     public Meta meta(Meta plannerMeta) {
       if (command instanceof DeploymentAction.ToDeployment) {
         return plannerMeta;

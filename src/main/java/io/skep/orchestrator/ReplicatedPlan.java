@@ -18,14 +18,12 @@ final class ReplicatedPlan {
 
   ReplicatedPlan(ServiceContext current) {
     this.canaries = new CanaryPlan(current);
-    this.service = current.withStableSpec();
+    this.service = current.withStableSpec(); // the spec from before the canaries
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
 
-  /**
-   * Returns the slots that later plans may update incrementally; none during drains or canaries.
-   */
+  /** Plans all slots. Returns those that the next plan may handle incrementally, if any. */
   List<SlotTasks> plan() {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
@@ -33,13 +31,14 @@ final class ReplicatedPlan {
     for (SlotTasks current :
         canaries.extractCanaries(SlotTasks.byNumber(service.view(), service.id()))) {
       handovers.addAll(Handover.findIn(service, current));
-      SlotTasks slot = Handover.withoutReplacements(service, current);
+      SlotTasks slot = Handover.withoutReplacements(service, current); // hides a drain's new tasks
       (rollingUpdate.needsNoNewTask(slot) ? occupied : vacant).add(slot);
     }
     long replicas = service.service().spec().replicas().orElse(1L);
     long existingSlots = occupied.size() + (long) vacant.size();
     long desiredSlots =
         Math.min(replicas, existingSlots + service.allowedNewSlots(replicas - existingSlots));
+    // Keep at most desiredSlots occupied slots, fill up with new tasks, and remove all other slots.
     SlotChoice choice = SlotChoice.of(service.view(), service.service());
     List<SlotTasks> kept = choice.selectToKeep(occupied, desiredSlots);
     Set<Long> keptNumbers = new HashSet<>();
@@ -49,6 +48,7 @@ final class ReplicatedPlan {
         .forEach(this::remove);
     List<Long> stopped =
         vacant.stream()
+            // the service was stopped and has been started again
             .filter(rollingUpdate::awaitsStart)
             .map(slot -> slot.slot().number())
             .toList();
@@ -67,7 +67,7 @@ final class ReplicatedPlan {
                     .setDesired(each.replacement(), TaskState.REMOVE, service.desiredStateIndex()));
     ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
     if (canaries.awaitsPromotion()) {
-      rollingUpdate.stopSurplus(kept);
+      rollingUpdate.stopSurplus(kept); // no update yet; only stops a slot's redundant tasks
     } else {
       rollingUpdate.plan(kept, refilled, drain.updateLoad());
     }

@@ -40,7 +40,7 @@ class StepPlanner {
     return service.plan().build();
   }
 
-  /** Must be called for every event. */
+  /** Must be called for every event. Drops the incremental planner if that cannot follow it. */
   void onEvent(SwarmView after, LoggedEvent event) {
     if (incremental == null) {
       return;

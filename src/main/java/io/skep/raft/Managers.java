@@ -74,7 +74,7 @@ public interface Managers {
   /** Transfers leadership to an up-to-date manager. Does nothing if that one already leads. */
   CompletionStage<Void> transferLeadership(String id);
 
-  /** If leader, tries once to transfer leadership to a responsive manager. Never fails. */
+  /** If leader, tries once to transfer leadership to any responsive manager. Never fails. */
   CompletionStage<Void> handOver();
 
   /** Completes when this manager was removed from the group; its journal then refuses writes. */

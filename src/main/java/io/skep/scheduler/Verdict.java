@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The scheduler's verdict on one node for one task.
  *
  * @param checks the results of all filters that matter for the task, in Swarm's order
- * @param branches the branches of the spread preferences that contain the node, in the order of the
- *     preferences
+ * @param branches the node's branch for each spread preference, in their order
  * @param recentFailures failures of the same service on the node within five minutes; 0 if there
  *     are fewer than five
  * @param tasksOfService active tasks of the same service on the node

@@ -31,7 +31,7 @@ public final class VolumeSharers {
         ClusterMount.of(task.spec()).stream()
             .flatMap(mount -> volumes.named(mount.source()).flatMap(volumes::get).stream())
             .filter(
-                // Whether two readers can share it.
+                // Whether two tasks may share it if neither writes.
                 volume ->
                     volume.mode().attachesToOneNode() && volume.mode().allowsTogether(false, false))
             .map(Volume::name)
@@ -79,7 +79,7 @@ public final class VolumeSharers {
     return warnings;
   }
 
-  /** Returns the host on which other services use the volume, if the spec excludes that host. */
+  /** Returns the host where other services' live tasks use the volume, if the spec excludes it. */
   private static Optional<String> excludedHost(SwarmView view, ServiceSpec spec, VolumeId id) {
     Volumes volumes = view.shared().volumes();
     Volume volume = volumes.get(id).orElseThrow();

@@ -14,9 +14,9 @@ import java.util.Set;
 public final class FailedDeployments {
   private FailedDeployments() {}
 
-  /** Returns each such service's deployment, unless the service has changed since it ended. */
+  /** Maps each such service to the deployment, unless it has changed since that ended. */
   public static Map<ServiceId, DeploymentId> byService(SwarmView view) {
-    Deployments all = view.shared().deployments();
+    Deployments all = view.shared().deployments(); // the view is a snapshot of the swarm's state
     Set<String> seenStacks = new HashSet<>();
     Map<ServiceId, DeploymentId> failed = new HashMap<>();
     for (DeploymentId id : all.newestFirst(_ -> true)) {

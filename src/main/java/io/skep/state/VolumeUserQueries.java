@@ -17,9 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Queries on the <i>users</i> of local volumes (the service slots that have mounted them).
- * Distinguishes services that store their data in a volume from jobs, such as backups, that only
- * access it. A slot's <i>home</i> is the node that has its current copy of the volume.
+ * Queries on the <i>users</i> of local volumes (the service slots, or replicas, that have mounted
+ * them). Distinguishes services that store their data in a volume from jobs, such as backups, that
+ * only access it. A <i>record</i> describes one volume on one node. A slot's <i>home</i> is the
+ * node that has its current copy of the volume.
  */
 public record VolumeUserQueries(LocalData data) {
   /** Whether the user is a job, and the volume also has a user that is not a job. */
@@ -31,7 +32,7 @@ public record VolumeUserQueries(LocalData data) {
     return data.service(user.service()).filter(it -> it.spec().runsToCompletion()).isPresent();
   }
 
-  /** Returns the users that started elsewhere without this volume, unless that was accepted. */
+  /** Returns the users that started on another node without this volume, an unresolved loss. */
   public Stream<SlotUse> usersThatMovedAway(VolumeRecord record) {
     return record.users().stream()
         .filter(user -> user.loss() == SlotUse.Loss.LEFT && data.hasUnresolvedLoss(record, user));
@@ -44,13 +45,13 @@ public record VolumeUserQueries(LocalData data) {
         && !record.state().isLost();
   }
 
-  /** Whether the volume is empty, and only jobs use it as their current copy. */
+  /** Whether the volume is empty, and is the current copy only for jobs. */
   public boolean isEmptyJobVolume(VolumeRecord record) {
     return record.state() == CopyState.EMPTY
         && data.currentUsers(record).stream().allMatch(this::isJob);
   }
 
-  /** Whether the volume at a job's home may have files that only jobs use; true if unrecorded. */
+  /** Whether the home's volume may have files and only jobs use it; true if it has no record. */
   public boolean hasJobOnlyFiles(SlotData.Home home) {
     return data.find(data.currentNode(home), home.volume())
         .map(

@@ -38,7 +38,7 @@ enum Phase {
     if (state.compareTo(TaskState.ASSIGNED) < 0) {
       return null;
     }
-    if (!task.isWanted()) {
+    if (!task.isWanted()) { // its desired state says that it should stop
       return STOPPING;
     }
     if (state.compareTo(TaskState.READY) < 0) {

@@ -20,9 +20,9 @@ record Recording(
     while (period.events().hasNext()) {
       LoggedEvent event = period.events().next();
       SwarmView after = before.apply(event);
-      progress.countEvent(event.recorded().meta().time());
+      progress.countEvent(event.recorded().meta().time()); // throws if there are too many
       progress.reached(event.recorded().meta().time());
-      LoggedEvent withOrderedTime = times.adjust(event);
+      LoggedEvent withOrderedTime = times.adjust(event); // makes the times strictly increase
       lifecycles.onEvent(before, after, withOrderedTime);
       statistics.onEvent(before, after, event);
       ReplayInput.of(before, withOrderedTime).ifPresent(inputs::add);

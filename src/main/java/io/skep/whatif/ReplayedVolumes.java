@@ -27,7 +27,8 @@ import java.util.function.Consumer;
 
 /**
  * Attaches cluster volumes to their tasks' nodes in a what-if replay, without calling drivers. The
- * scheduler needs this, because a task prefers the node and the volume that its slot last had.
+ * scheduler needs this, because a task prefers the node and the volume that its slot (replica) last
+ * had. A volume's users are the tasks that mount it; a grant lets one of them use it on a node.
  */
 final class ReplayedVolumes {
   private final DryRunSwarm swarm;
@@ -57,6 +58,7 @@ final class ReplayedVolumes {
           event -> swarm.append(EntityKind.VOLUME.persistenceId(id.value()), event, meta);
       volume(id).stream()
           .flatMap(volume -> volume.attachments().stream())
+          // VolumeNodeGone drops an attachment that is being detached or is unused.
           .filter(each -> !each.acceptsTasks() || users.stream().noneMatch(each::hasGrantFor))
           .forEach(each -> append.accept(new VolumeEvent.VolumeNodeGone(each.node())));
       users.forEach(
@@ -77,7 +79,7 @@ final class ReplayedVolumes {
         || volume.attachmentOn(node).filter(each -> each.hasGrantFor(user)).isPresent()) {
       return Optional.empty();
     }
-    Keeper keeper = // for a group mount: the slot that gets this volume again
+    Keeper keeper = // if picked from a volume group: the slot that gets this volume again
         task.volumes().stream()
             .filter(each -> each.id().equals(id) && !each.source().equals(volume.name()))
             .findFirst()
@@ -87,7 +89,7 @@ final class ReplayedVolumes {
         .flatMap(each -> Volumes.host(node, each.value(), volume))
         .map(
             host ->
-                new VolumeEvent.VolumeGranted( // lets the task use the volume on this node
+                new VolumeEvent.VolumeGranted(
                     host, new Grant(user, task.slotName(), task.writesTo(id)), keeper));
   }
 }

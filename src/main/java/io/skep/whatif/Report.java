@@ -4,9 +4,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The result of a what-if analysis, which replays the swarm's history. With changes, {@code was}
- * values are from a replay without them and {@code would} values from one with them. Without
- * changes, {@code was} is the recorded history and {@code would} its replay. Durations are seconds.
+ * The result of a what-if analysis, which replays the swarm's history with hypothetical changes.
+ * {@code was} values are from a replay without the changes, {@code would} values from one with
+ * them. Given no changes, {@code was} is the recorded history and {@code would} its replay.
+ * Durations are in seconds.
  *
  * @param events how many events were recorded
  * @param fidelity how well the replay without changes matches the recorded history
@@ -31,12 +32,10 @@ public record Report(
   public record Fidelity(long placements, long same) {}
 
   /**
-   * Totals over the whole period.
+   * Totals over the whole period; {@code nodes} and {@code waiting} (tasks) are counted at its end.
    *
-   * @param nodes how many nodes there are at the end
    * @param placements how many tasks the scheduler chose a node for
    * @param waited how long tasks waited for a node, added up
-   * @param waiting how many tasks still wait at the end
    * @param shortage how long services had too few running tasks, added up
    */
   public record Totals(long nodes, long placements, double waited, long waiting, double shortage) {}
@@ -45,10 +44,8 @@ public record Report(
   public record Moved(String task, String was, String would, double seconds) {}
 
   /**
-   * How long the tasks of a slot waited for a node.
-   *
-   * @param reason the scheduler's message
-   * @param open whether a task would still have been waiting at the end
+   * How long the tasks of a slot (replica) waited for a node, with the scheduler's reason. {@code
+   * open} is whether a task would still have been waiting at the end.
    */
   public record Waiting(String task, double was, double would, String reason, boolean open) {}
 

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Lets tasks wait for pinned images, which are in no registry and are copied between nodes, and
  * answers the leader's queries about images. The node never requests an image: the leader sees the
- * waiting task and has the image sent. {@code KeepImage} asks to retain an image that is present;
- * its failure, unless empty, says why the image cannot come. Thread-safe.
+ * waiting task and has the image sent. {@code KeepImage} asks to retain (pin) an image with a tag.
+ * If its {@code failure} text is not empty, the image cannot be delivered. Thread-safe.
  */
 public final class AwaitedImages {
   private static final int MAX_ERROR_LENGTH = 1000;
@@ -34,7 +34,7 @@ public final class AwaitedImages {
     this.timeout = timeout;
   }
 
-  /** Completes with empty when the image is on this node, or with the reason why it cannot come. */
+  /** Completes with empty when the image is on this node, or with why its delivery failed. */
   public CompletableFuture<Optional<String>> await(PinnedImage image) {
     // Register first, so that an image that arrives during the check is not missed.
     CompletableFuture<Optional<String>> arrival =

@@ -42,7 +42,7 @@ final class ChangeStamps {
       // The final pass skips the writeback, because its stamps are hardly ever used.
       isCtimeReliable = mmapUpdatesCtime && !isFinalPass;
       if (isCtimeReliable) {
-        inode.writeBack();
+        inode.writeBack(); // flushes dirty pages, so that the next mmap write updates the ctime
       }
     }
     return Entry.ChangeStamp.of(status, isCtimeReliable);

@@ -25,7 +25,7 @@ public record FreeSpace(long bytes, long files) {
   }
 
   static ByteBuffer statfs(Inode inode) throws FileException {
-    // The last argument is unused; address() is that of buffer(), which receives the struct.
+    // The kernel writes the struct to the buffer. The last argument is unused.
     inode
         .kernel()
         .call(Syscalls.Call.FSTATFS, inode.descriptor(), inode.kernel().bufferAddress(), 0);

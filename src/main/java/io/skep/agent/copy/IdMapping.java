@@ -52,7 +52,7 @@ public record IdMapping(LongUnaryOperator users, LongUnaryOperator groups) {
       fields.putInt(offset, (int) rootId);
       if (rootId == 0) {
         // The kernel returns capabilities whose root ID is 0 as revision 2, without that ID.
-        value[CAP_REVISION_OFFSET] = 2;
+        value[CAP_REVISION_OFFSET] = 2; // VFS_CAP_REVISION_2
         return Arrays.copyOf(value, offset);
       }
     }

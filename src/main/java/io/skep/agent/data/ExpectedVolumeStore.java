@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the leader's latest list of the local volumes that this node should have. The list is saved
- * to a file, so that the volumes stay protected after a restart and while no leader is reachable.
- * Thread-safe.
+ * to a file, so that volumes can be checked against it after a restart and while no leader is
+ * reachable. Thread-safe.
  */
 public final class ExpectedVolumeStore {
   private static final Logger LOG = LoggerFactory.getLogger(ExpectedVolumeStore.class);

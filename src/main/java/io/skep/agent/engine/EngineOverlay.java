@@ -11,9 +11,9 @@ import java.util.List;
  */
 public record EngineOverlay(OverlayNetwork network, String name, boolean gatewayOnHost) {
   /**
-   * Returns the name servers for a new container in one or more overlays. The first is this node's
-   * DNS server. If all overlays are {@code gatewayOnHost}, it is the only one, and forwards to the
-   * user's.
+   * Returns the name servers for a new container in one or more overlays: this node's DNS server,
+   * then the user's. If all overlays are {@code gatewayOnHost}, only the node's server is returned,
+   * and it forwards queries to the user's servers.
    */
   public static List<String> nameServers(
       List<EngineOverlay> overlays, boolean hasOtherNetworks, List<String> userServers) {

@@ -34,7 +34,7 @@ final class CallLog {
     return List.copyOf(calls);
   }
 
-  /** Blocks until interrupted. */
+  /** Blocks until interrupted, to simulate a call that hangs. */
   static void hang() {
     try {
       new LinkedBlockingQueue<Boolean>().take();

@@ -64,15 +64,12 @@ public sealed interface AgentEvent extends AgentMessage {
     DONE
   }
 
-  /**
-   * Timers of the agent. RESEND repeats unacknowledged messages; ENGINE_GRACE_EXPIRED fires when
-   * the Docker Engine has been down for too long.
-   */
+  /** Timers of the agent. */
   enum Tick implements AgentEvent {
     HEARTBEAT,
     CHECK_HOST,
-    ENGINE_GRACE_EXPIRED,
-    RESEND,
+    ENGINE_GRACE_EXPIRED, // Docker Engine has been down for too long
+    RESEND, // repeats unacknowledged messages
     FLUSH_REPORTS,
     REFRESH_ASSIGNMENTS
   }

@@ -40,8 +40,8 @@ public final class RecordingFilter implements RequestFilter {
   }
 
   /**
-   * Returns how to record a request. Without a rule, a path with {@code ..} or an encoded slash is
-   * never treated as a read, because the engine may route it differently than Skep.
+   * Returns how to record a request. Reads are not recorded. Without a rule, a path with {@code ..}
+   * or an encoded slash is never a read, because the engine may route it differently than Skep.
    */
   static RecordingMode recording(RouteRule rule, String method, RequestTarget target) {
     if (!rule.equals(RouteRule.FALLBACK)) {
@@ -49,6 +49,6 @@ public final class RecordingFilter implements RequestFilter {
     }
     return Set.of("GET", "HEAD", "OPTIONS").contains(method) && RouteRule.hasUnambiguousPath(target)
         ? RecordingMode.PLAIN_READ
-        : RecordingMode.BY_NODE;
+        : RecordingMode.BY_NODE; // this node records the request and its outcome
   }
 }

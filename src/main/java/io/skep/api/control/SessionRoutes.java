@@ -41,6 +41,7 @@ public final class SessionRoutes {
                 system, sessionServer, request.identity().node(), request.remoteAddress())));
   }
 
+  /** Responds with 404 if the log was not requested, and 410 if either side closed it early. */
   private CompletionStage<HttpResponse> receiveLogs(ControlRequest request) {
     return logs.receive(
             request.identity().node(), request.pathParameter("id"), request.entity().getDataBytes())

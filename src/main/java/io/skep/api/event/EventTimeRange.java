@@ -9,7 +9,7 @@ import java.util.Optional;
 /** The time span given by the {@code since} and {@code until} parameters. */
 record EventTimeRange(Optional<Instant> since, Optional<Instant> until) {
 
-  /** Parses both parameters, or throws the same 400 as the Docker Engine, which checks first. */
+  /** Parses both parameters. Invalid values get the same 400 error as from Docker Engine. */
   static EventTimeRange of(Query query) {
     EventTimeRange span =
         new EventTimeRange(parseTime(query.text("since")), parseTime(query.text("until")));

@@ -46,7 +46,7 @@ public record NetworkCheckRoutes(ManagerGate gate) {
     json.put("nodes", report.nodes());
     addFaults(report.faults(), json.putArray("faults"));
     addFaults(report.unchecked(), json.putArray("unchecked"));
-    // Networks that still have their gateway on a host, as Skep 0.2.0 created them.
+    // Overlay networks whose gateway address is on a host, as Skep 0.2.0 created them.
     addFaults(report.hostGateways(), json.putArray("oldLayout"));
     return json;
   }

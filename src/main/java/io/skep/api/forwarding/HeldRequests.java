@@ -30,10 +30,7 @@ final class HeldRequests {
 
   private record Held(CompletableFuture<Void> released, long deadline) {}
 
-  /**
-   * Queues a request. The result completes on another thread when the request is released, at the
-   * latest at the deadline (a {@link System#nanoTime} value).
-   */
+  /** Queues a request. Completes on another thread, by the {@link System#nanoTime} deadline. */
   CompletionStage<Void> hold(long deadline) {
     Held held = new Held(new CompletableFuture<>(), deadline);
     synchronized (this) {

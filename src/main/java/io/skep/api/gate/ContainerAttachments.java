@@ -16,7 +16,7 @@ public interface ContainerAttachments {
    * Allocates an address for a container, and makes sure that the engine has the network. Fails
    * with {@link ApiException}: 404 for a network (name or id) that the swarm does not have.
    *
-   * @param container its id, or its label {@link io.skep.agent.engine.TaskLabels#STANDALONE_KEY}
+   * @param container its id, or the value of {@link io.skep.agent.engine.TaskLabels#STANDALONE_KEY}
    * @param address the address that the user requested; null for any
    */
   CompletionStage<Allocation> attach(
@@ -28,7 +28,7 @@ public interface ContainerAttachments {
 
   /**
    * Called after a container's networks changed: connects it to or disconnects it from the gateway
-   * network, and waits until the node has processed the change.
+   * network (like docker_gwbridge), and waits until the node has processed the change.
    */
   CompletionStage<Void> onNetworksChanged(String container);
 

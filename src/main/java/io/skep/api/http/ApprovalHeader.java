@@ -20,6 +20,7 @@ public record ApprovalHeader(Use use, Approved approved) {
   /** Tells the handler of a dry run that the real request would need an approval. */
   public static final String MISSING_HEADER = NAME + "-Lacking";
 
+  /** How the request relates to the approval. */
   public enum Use {
     /** The request consumes the approval if it changes something. */
     ON_SUCCESS,

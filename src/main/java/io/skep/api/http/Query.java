@@ -11,10 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The decoded query parameters of a request, in the order sent.
- *
- * <p>Pairs that cannot be decoded are left out, as in Go's {@code url.ParseQuery}, which the engine
- * uses.
+ * The decoded query parameters of a request, in the order sent. Pairs that cannot be decoded are
+ * left out, as in Go's {@code url.ParseQuery}, which Docker Engine uses.
  */
 public record Query(Map<String, List<String>> values) {
 

@@ -9,14 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the JSON and the sorted order of all objects of one kind, whose ids are of type K.
- *
- * <p>Entries of the view (the swarm's state) are immutable, so the JSON of an entry is valid as
- * long as the view has the same instance. Lists are sorted by id, as in Swarm's store.
+ * Caches the JSON and the sorted order of all objects of one kind, whose ids are of type K. Entries
+ * of the view (the swarm's state) are immutable, so the JSON of an entry is valid as long as the
+ * view has the same instance. Lists are sorted by id, as in Swarm's store.
  */
 public final class RenderCache<K extends Comparable<K>, T> {
 
-  /** Entries of removed objects are evicted when the cache exceeds twice the list by this many. */
+  /** Removed objects are evicted once the cache has this many more than twice the objects. */
   private static final int EVICTION_SLACK = 1024;
 
   /** The cache is cleared at this size, because it may hold objects that were removed long ago. */

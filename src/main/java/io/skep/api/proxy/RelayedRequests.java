@@ -31,7 +31,7 @@ public final class RelayedRequests {
 
   private RelayedRequests() {}
 
-  /** Sends the request with another body, at an API version that the engine supports. */
+  /** Sends the request with this query and body, at an API version that the engine supports. */
   static CompletionStage<EngineClient.Response> send(
       EngineProxy engineProxy, ApiRequest request, String query, ByteString body) {
     String target = request.path() + (query.isEmpty() ? "" : "?" + query);

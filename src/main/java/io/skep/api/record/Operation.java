@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What an API request does, as the audit log describes it: a row of {@code operations.txt}.
- *
- * @param name the object named in the path; empty if the path names none
- * @param parameters the names of the query parameters to record
+ * What an API request does, as the audit log describes it: a row of {@code operations.txt}. {@code
+ * name} is the object in the path, or empty; {@code parameters} are the query keys to log.
  */
 record Operation(String action, String kind, String name, List<String> parameters) {
   private record Row(String method, RoutePattern path, Operation operation) {}

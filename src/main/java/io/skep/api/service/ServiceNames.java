@@ -30,7 +30,6 @@ final class ServiceNames {
 
   private ServiceNames() {}
 
-  /** Two random words, joined as in Docker's names. */
   static String next(RandomGenerator random) {
     return ADJECTIVES.get(random.nextInt(ADJECTIVES.size()))
         + "_"

@@ -14,10 +14,9 @@ import io.skep.state.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of running, desired and completed tasks of a service.
- *
- * <p>Tasks that are shutting down, or whose node is down, do not count as running. Docker Swarm
- * counts them, and so may show {@code 2/1} replicas for a while.
+ * The numbers of running, desired and completed tasks of a service. Tasks that are shutting down,
+ * or whose node is down, do not count as running. Docker Swarm counts them, and so may show {@code
+ * 2/1} replicas for a while.
  */
 @DockerJson
 public record ServiceStatus(long runningTasks, long desiredTasks, long completedTasks) {
@@ -46,6 +45,7 @@ public record ServiceStatus(long runningTasks, long desiredTasks, long completed
     }
     return new ServiceStatus(
         running,
+        // the spec from before an update's trial tasks
         desiredCount(service.withoutCanaries().spec().mode(), shouldRunCount),
         service.spec().runsToCompletion() ? completed : 0);
   }

@@ -18,9 +18,10 @@ final class ServiceVersions {
   static long baseRevision(ApiRequest request, Versioned<Service> entry) {
     String text = request.query().text("version");
     long version = text.matches("\\d{1,18}") ? Long.parseLong(text) : entry.index();
+    // null unless automation updated it
     Automatic lastAutomatic = entry.value().automation().automatic();
     long previous = entry.value().revision() - 1;
-    // version() is the oldest version still accepted; desiredIndex() is the last spec change.
+    // Accept a version from lastAutomatic.version() until the last spec change, desiredIndex().
     return lastAutomatic != null
             && lastAutomatic.allowsUpdateFrom(previous)
             && version >= lastAutomatic.version()

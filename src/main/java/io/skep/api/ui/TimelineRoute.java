@@ -35,7 +35,7 @@ public record TimelineRoute(ManagerGate gate) {
     if (!show.matches("highlights|actions|all")) {
       throw new ApiException(400, "show: " + show + " (expected: highlights, actions or all)");
     }
-    QueryPools.Kind kind = // selects the thread pool
+    QueryPools.Kind kind = // selects the thread pool; PAST is the one for slow reads of the history
         show.equals("actions") ? QueryPools.Kind.PAST : QueryPools.Kind.OVERVIEWS;
     return gate.activeSwarm()
         .queryPools()
@@ -51,6 +51,7 @@ public record TimelineRoute(ManagerGate gate) {
     TimelineReader timeline =
         new TimelineReader(
             history,
+            // Restores the swarm's state at an index by replaying events onto an earlier state.
             (index, known) ->
                 swarm
                     .view()
@@ -93,7 +94,7 @@ public record TimelineRoute(ManagerGate gate) {
             .put("subject", entry.subject())
             .put("what", entry.what())
             .put("routine", entry.routine());
-    // equal for repeats of a failure
+    // "series" is a grouping key that is equal for repeats of the same failure.
     return entry.role() == EventRole.FAILURE ? json.put("series", entry.series()) : json;
   }
 }

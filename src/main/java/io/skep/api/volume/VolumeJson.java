@@ -68,6 +68,7 @@ final class VolumeJson {
           case ATTACHING -> "pending-publish";
           case ATTACHED, MOUNTED -> "published";
           case UNMOUNTING -> "pending-node-unpublish";
+          // the last two: the node has not confirmed the unmount
           case DETACHING, FENCING, LEFT_OVER -> "pending-controller-unpublish";
         });
     if (!attachment.context().isEmpty()) {

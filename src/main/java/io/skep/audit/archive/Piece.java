@@ -58,8 +58,8 @@ public record Piece(long firstIndex, long lastIndex, Instant time, String root) 
 
   /** Throws unless the verified file has the range, time and root that this name states. */
   public void requireMatches(Verified file) throws VerificationException {
-    long after = file.start().archivedIndex();
-    Checkpoint end = file.checkpoint();
+    long after = file.start().archivedIndex(); // the last event before the file
+    Checkpoint end = file.checkpoint(); // the size and Merkle root of the log at the file's end
     if (after + 1 != firstIndex || end.size() != lastIndex) {
       throw new VerificationException(
           "%s has the events %d to %d".formatted(this, after + 1, end.size()));

@@ -32,7 +32,7 @@ public record Differences(UnaryOperator<String> networkNameById, SecretMasking m
     return all.stream().filter(each -> !repeatsImage(each, all)).toList();
   }
 
-  // The image label of a stack's service only repeats the change of the image.
+  // Whether a change of a stack's image label only repeats that of the image, digest aside.
   private static boolean repeatsImage(Difference label, List<Difference> all) {
     return label.key().equals(StackSpec.IMAGE_LABEL)
         && all.stream()

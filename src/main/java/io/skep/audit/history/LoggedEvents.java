@@ -15,9 +15,9 @@ public final class LoggedEvents {
   private LoggedEvents() {}
 
   /**
-   * Converts an event. If its content was removed, its real principal is unknown and is given as
-   * "retention". The journal's own events, such as the start of a Raft term, get "journal" as the
-   * principal and the election as the cause.
+   * Converts an event. If history retention has removed its content (it is "emptied"), the
+   * principal is unknown and is given as "retention". The journal's own events, such as the start
+   * of a Raft term, get "journal" as the principal and the election as the cause.
    */
   public static LoggedEvent of(StoredEvent stored) {
     // The place says whether the event lies in the archived range of the log.

@@ -17,7 +17,7 @@ final class StandaloneSummary {
         switch (logged.kind()) {
           case NODE -> "node " + names.node(new NodeId(logged.id()));
           case SERVICE -> "service " + names.service(new ServiceId(logged.id()));
-          default -> EventSummary.subjectOf(view, view, logged);
+          default -> EventSummary.subjectOf(view, view, logged); // the state before and after
         };
     String action = EventSummary.actionOf(logged);
     return switch (logged.recorded().event()) {

@@ -5,11 +5,7 @@ import java.io.InputStream;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An event read from a log export.
- *
- * @param payload its content as the journal stores it; null if retention has removed it
- */
+/** An event from a log export. The payload is null if history retention has removed it. */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
   /**
@@ -22,7 +18,7 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
     for (ExportReader.Line line = in.next(); line != ExportReader.NoLine.END; line = in.next()) {
       if ((line instanceof ExportReader.RepeatedEvent kept ? kept.event() : line)
           instanceof ExportReader.Event next) {
-        // the Merkle tree leaf holds the metadata
+        // An event's metadata is stored as its leaf in the log's Merkle tree.
         reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));
       }
     }

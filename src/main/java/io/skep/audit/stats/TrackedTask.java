@@ -81,9 +81,9 @@ final class TrackedTask {
     boolean nodeUp = trackedNode != null && !trackedNode.isDown();
     boolean finished =
         newest && outcome == TaskOutcome.COMPLETED && mayFinish && desired != TaskState.REMOVE;
-    boolean lost = desired == TaskState.SHUTDOWN && hasFailed();
+    boolean lost = desired == TaskState.SHUTDOWN && hasFailed(); // failed and told to stop
     return new Counts(
-        desired.isWanted() && isRunning && nodeUp,
+        desired.isWanted() && isRunning && nodeUp, // wanted: the task should run
         finished,
         newest
             && !finished

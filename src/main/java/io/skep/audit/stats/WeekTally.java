@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class WeekTally {
   long desiredMillis; // while at least one task should run
   long availableMillis; // the part of that time in which at least one ran
-  long allTasksMillis;
+  long allTasksMillis; // the part of that time in which all desired tasks ran
   long restarts;
   long updates;
   long failedUpdates;

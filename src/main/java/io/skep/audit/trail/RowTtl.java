@@ -6,10 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Computes the Cassandra TTL of the rows of the audit trail, a queryable copy of the events.
- *
- * @param ttl how old rows may become; empty for no limit
- * @param maxExpiry the latest expiry that the Cassandra cluster is known to accept
+ * Computes the Cassandra TTL of the rows of the audit trail, a queryable copy of the events. An
+ * empty {@code ttl} is unlimited. Cassandra is known to accept expiries up to {@code maxExpiry}.
  */
 record RowTtl(Optional<Duration> ttl, Instant maxExpiry) {
   /** Cassandra's value for a row that does not expire. */

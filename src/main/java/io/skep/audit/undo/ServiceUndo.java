@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 public record ServiceUndo(ServiceSpec spec, List<String> conflicts) {
   /** Reverts the change from {@code old} to {@code changed} in the current spec. */
   public static ServiceUndo of(ServiceSpec current, ServiceSpec old, ServiceSpec changed) {
-    // An autoscaled spec without a replica count did not change the mode.
+    // With autoscaling and no explicit replica count, the change did not set the replicas.
     ServiceSpec effective =
         Autoscaling.isRequested(changed) && AutomatedSpecs.explicitReplicas(changed) == null
             ? changed.withMode(old.mode())
             : changed;
-    // Rebased, so that later changes by automation do not count as conflicts.
+    // Apply automation's later changes (such as scaling) to both specs, so they do not conflict.
     SpecChange change = new SpecChange(old, SpecChange.normalized(effective)).rebasedOnto(current);
     Record before = Objects.requireNonNull(change.old());
     SpecMerge merge = new SpecMerge();

@@ -23,8 +23,8 @@ public final class DockerEnvironment implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     String authorization = endpoint.authorization().orElse(null);
     Path socket = tempDirectory.resolve("s");
-    // A local relay handles tokens and TLS. A Docker context would not work, because Compose passes
-    // its certificates on as variables, and buildx then finds no builder.
+    // A local relay handles tokens and TLS. A Docker context would not work: Compose passes the
+    // context's certificates on as environment variables, and buildx then finds no builder.
     if (authorization == null && !endpoint.isTls()) {
       variables = endpoint.childEnvironment();
     } else {

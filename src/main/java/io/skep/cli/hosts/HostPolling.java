@@ -38,7 +38,7 @@ final class HostPolling {
   static void pause(Duration time) {
     try {
       for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
-        Polling.pause();
+        Polling.pause(); // sleeps for one poll interval
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

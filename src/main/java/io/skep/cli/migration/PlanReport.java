@@ -17,6 +17,7 @@ record PlanReport(ObjectNode json) {
     ObjectNode json = PlainJson.MAPPER.createObjectNode().put("swarm", saved.id());
     ArrayNode hosts = json.putArray("hosts");
     for (Inventory.Node node : saved.inventory().nodes()) {
+      // Skip a down node whose host name is also that of a node that is up.
       if (!node.down() || !saved.inventory().isHostUp(node.hostname())) {
         hosts
             .addObject()
@@ -40,7 +41,7 @@ record PlanReport(ObjectNode json) {
     return new PlanReport(json);
   }
 
-  // The saved manager is the node that migrates first; the others join at its address.
+  // saved.manager() is the ID of the node that migrates first; the others join at its address.
   static String commandFor(SavedSwarm saved, Inventory.Node node) {
     return node.id().equals(saved.manager())
         ? "skep migrate start"

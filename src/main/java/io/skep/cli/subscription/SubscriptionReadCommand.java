@@ -48,7 +48,7 @@ final class SubscriptionReadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String query = "?told=true" + (follow ? "&follow=true" : ""); // told: with readable summaries
+    String query = "?told=true" + (follow ? "&follow=true" : ""); // told adds summaries for people
     try (ApiClient apiClient = apiClientOptions.streamingClient();
         Response response = apiClient.open(SubscriptionCommand.path(name) + "/events" + query)) {
       lastEventId =

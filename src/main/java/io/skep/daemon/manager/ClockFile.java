@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists the base of a {@link SwarmClock}, its offset from the host's monotonic time, so that
- * after a daemon restart a clock change can be told from elapsed time. Like the monotonic time, the
- * base is valid only until the host reboots.
+ * Persists the base of a {@link SwarmClock}: its offset from the host's monotonic time. With it, a
+ * restarted daemon can distinguish a change of the wall clock from elapsed time. Like the monotonic
+ * time, the base is valid only until the host reboots.
  */
 final class ClockFile {
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);

@@ -24,10 +24,8 @@ final class EncryptedDuplex implements Duplex {
   private final CountDownLatch closeSignal = new CountDownLatch(1);
 
   /**
-   * Blocks until the other end has started its stream.
-   *
-   * @param closesFirst whether this end closes the socket immediately in {@link #close}; the other
-   *     end first waits until its output has been read. Must differ between the two ends.
+   * Blocks until the other end has started its stream. Exactly one end has {@code closesFirst}: it
+   * closes the socket at once in {@link #close}, while the other waits until its output is read.
    */
   EncryptedDuplex(KeyedSocket keyed, boolean closesFirst) throws IOException {
     this.socket = keyed.socket();
@@ -69,7 +67,8 @@ final class EncryptedDuplex implements Duplex {
     bytes.get(all);
     streams.out().write(all);
     streams.out().flush();
-    Thread.yield(); // A virtual thread that never blocks would starve the agents' sessions.
+    // A virtual thread that never blocks would starve others, such as agent sessions.
+    Thread.yield();
   }
 
   @Override

@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the Skep daemon's swarm membership.
+ * A snapshot of the Skep daemon's swarm membership. Components that do not apply are null.
  *
- * @param node the running node; null if there is none
  * @param locked the swarm this node is in, if its keys are locked
  * @param joining the status of a join in progress
  * @param restarting the node's last state while it restarts, as for a role change
@@ -63,9 +62,10 @@ record DaemonState(
         : LocalNodeStatus.of(restarting.nodeId(), restarting.advertiseAddress());
   }
 
-  /** Returns a number that identifies the Skep release whose default behaviors the swarm uses. */
+  /** Returns the storage format number of the release whose default behaviors the swarm uses. */
   int defaults(Path swarmDir) {
     if (node != null) {
+      // Only a manager that has loaded the swarm's state has an active swarm.
       return node.activeSwarm()
           .map(it -> it.view().current().defaultsVersion())
           .orElseGet(node::defaultsVersion);

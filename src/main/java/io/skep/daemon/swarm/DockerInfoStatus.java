@@ -41,6 +41,7 @@ record DockerInfoStatus(
   }
 
   private String error() {
+    // the leader refuses this node's addresses
     return address.leaderRefusal().orElseGet(this::localError);
   }
 
@@ -50,8 +51,8 @@ record DockerInfoStatus(
         manager == null || (!state.member() && !connectionError.isEmpty())
             ? connectionError
             : notLoadedReason().or(this::raftJoinMessage).orElse("");
-    // An address error replaces other errors, because it explains them. Only the error that the
-    // manager has no data yet is kept, and comes first.
+    // An address error replaces other errors, because it explains them. Only LOG_UNREAD_ERROR (the
+    // manager has not loaded the swarm's state yet) is kept, and comes first.
     return addressError()
         .map(
             addressProblem ->
@@ -63,7 +64,7 @@ record DockerInfoStatus(
 
   private Optional<String> addressError() {
     Optional<String> problem = address.problem();
-    if (address.isManagerCutOff()) {
+    if (address.isManagerCutOff()) { // it has no leader, and its address is new or lost
       String movedMessage =
           "The swarm does not have a leader, and this manager has moved to "
               + state.advertiseAddress()

@@ -70,11 +70,11 @@ final class PublishFaults {
   }
 
   private static NetworkFault fault(PublishScope scope, List<String> services) {
-    String why =
+    String why = // NONE: the label is invalid
         scope.equals(PublishScope.NONE)
             ? "its label is faulty"
             : "no node has an address within " + scope;
-    return HostFindings.finding(
+    return HostFindings.finding( // "-": the fault is on no particular node
         "-",
         HostFindings.abbreviate(services) + ": a published port is closed, as " + why,
         "correct the service's label " + PublishLabels.ADDRESS);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * the swarm's state; a cause chain is an event followed by the events that led to it.
  *
  * @param viewBefore returns the unfiltered view before the event at a log index
- * @param masking whether likely credentials are hidden
+ * @param masking whether values that look like credentials are hidden
  */
 public record WhyContext(
     SwarmView view,

@@ -5,9 +5,9 @@ import io.skep.model.DeploymentId;
 import java.util.Optional;
 
 /**
- * The cause recorded in the events that a deployment, or its rollback, triggers on other objects.
- * It looks like a request with the deployment's id, so that all those events count as one change
- * and the log shows the deployment's progress.
+ * The cause recorded in the events that a stack deployment, or its rollback, triggers on other
+ * objects. It has the form of an API request's cause, with the deployment's id as the request id,
+ * so that the history groups those events as one change and shows the deployment's progress.
  */
 public record DeploymentCause(DeploymentId id, boolean rollback) {
   private static final String DEPLOY_COMMAND = "skep deploy";

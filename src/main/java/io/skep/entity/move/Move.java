@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param untidy the parts that have moved but whose source copies are not renamed yet. Later parts
  *     do not wait for the renames, because a full disk, a likely reason to move, can block them.
  * @param oldCopies by volume name, the name of the copy that the source node has set aside
- * @param replaced the same for volumes of those names that the target nodes already had
+ * @param replaced by volume name, the new name of a volume that a target node already had
  */
 public record Move(
     MoveSpec spec,

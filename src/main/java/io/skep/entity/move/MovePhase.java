@@ -17,7 +17,7 @@ public enum MovePhase {
   DRAINING,
   /** The current part was aborted, and the target node deletes its copy. */
   DISCARDING,
-  /** The source node still has to rename its outdated copies; all else is done. */
+  /** Only the source node's outdated copies remain to be renamed, which sets them aside. */
   TIDYING,
   DONE,
   FAILED;

@@ -18,7 +18,6 @@ public sealed interface PayloadRejection extends Rejection {
     }
   }
 
-  /** Services use the secret or config. */
   record InUse(EntityKind kind, String name, List<String> services) implements PayloadRejection {
     public InUse {
       services = List.copyOf(services);

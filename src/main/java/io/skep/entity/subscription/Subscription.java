@@ -9,10 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a subscription to the swarm's events.
- *
- * @param secret signs the webhook requests; encrypted with a key of its own
- * @param removed whether it was removed, and the key of the secret destroyed
+ * The state of a subscription to the swarm's events. {@code secret} signs the webhook requests. It
+ * is encrypted with a key of its own, which is destroyed when the subscription is removed.
  */
 public record Subscription(
     SubscriptionSpec spec,

@@ -52,11 +52,11 @@ public sealed interface TaskEvent {
   /**
    * The scheduler assigned the task to a node, with these generic resources.
    *
-   * @param round the scheduling round; null in events of early versions
-   * @param addresses its addresses in overlay networks; null if it is in none
+   * @param round what is needed to replay the decision; null in events of early Skep versions
+   * @param addresses the task's addresses in overlay networks; null if it is in none
    * @param leftBehind the local volumes of its slot that stay on other nodes; null if there are
    *     none
-   * @param volumes its cluster volumes; null if it mounts none
+   * @param volumes the task's cluster (CSI) volumes; null if it mounts none
    */
   record TaskAssigned(
       NodeId nodeId,
@@ -83,6 +83,7 @@ public sealed interface TaskEvent {
   /** The status changed, as reported by the node or set by a manager. */
   record TaskStatusChanged(TaskStatus status) implements TaskEvent {}
 
+  /** The desired state of the task changed. */
   record TaskDesired(TaskState desired) implements TaskEvent {}
 
   /** The task was removed; its events stay in the journal. */

@@ -3,10 +3,10 @@ package io.skep.journal.cassandra;
 import java.util.Optional;
 
 /**
- * Checks whether Cassandra still has all events that it acknowledged. A row is valid if its term (a
- * leader's tenure) owns its index in the term history; other rows are from deposed leaders. Nothing
- * is cached, and results are correct even while a leader writes. Calls block and throw the driver's
- * exceptions.
+ * Checks whether Cassandra still has all events that it acknowledged. The term history gives each
+ * term (a leader's tenure) a range of log indexes. A row outside its term's range is invalid: a
+ * deposed leader wrote it. Nothing is cached, and results are correct even while a leader writes.
+ * Calls block and throw the driver's exceptions.
  */
 final class LogCheck {
   private final Tables tables;
@@ -76,8 +76,8 @@ final class LogCheck {
 
   /** Returns the part of a loss that is still missing; empty if the rows are back. */
   Optional<LostRows> remainingLoss(LostRows loss) {
-    if (loss.isInLog()) {
-      var seen =
+    if (loss.isInLog()) { // otherwise it is in the per-entity table
+      var seen = // term 0 means unknown
           loss.term() == 0 ? LogRowPosition.START : new LogRowPosition(loss.to(), loss.term());
       return lossUpTo(seen).or(() -> gapIn(loss.from(), loss.to()));
     }

@@ -27,7 +27,7 @@ final class Divergence {
                         || hasSecondLeader(entry, store));
   }
 
-  /** Whether the log shows another leader for the request's term. Works for heartbeats too. */
+  /** Whether another node opened the request's term in this log. Works for heartbeats too. */
   static boolean isRevealedBy(AppendEntriesRequestProto request, TermOpened opened) {
     return request.getLeaderTerm() == opened.term()
         && !request.getServerRequest().getRequestorId().toStringUtf8().equals(opened.node());
@@ -40,8 +40,8 @@ final class Divergence {
   }
 
   /**
-   * Whether the entry is from another process than the leader that opened the store's term by
-   * logging OpenTerm. A term can have two leaders if a member has forgotten its vote.
+   * Whether the entry is from another process than the leader of the store's newest term. A leader
+   * opens its term by logging OpenTerm. A term can have two leaders if a member forgot its vote.
    */
   private static boolean hasSecondLeader(LogEntryProto entry, StoreState store) {
     if (entry.getTerm() != store.openTerm() || !entry.hasStateMachineLogEntry()) {

@@ -18,7 +18,7 @@ sealed interface OperationResult {
   /** The operation was permanently rejected, because a newer Raft term has started. */
   record Fenced(long currentTerm) implements OperationResult {}
 
-  /** The operation was rejected, because its sequence numbers do not continue the entity's. */
+  /** The operation was rejected: its events do not follow the entity's last sequence number. */
   record OutOfSequence(long highestSequenceNr) implements OperationResult {}
 
   /** Decodes the results from Raft's reply; fails if the reply reports an error. */

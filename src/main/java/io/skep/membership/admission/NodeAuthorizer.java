@@ -39,7 +39,7 @@ public final class NodeAuthorizer implements Predicate<Identity> {
     source = new ViewSource(view, isLeader);
   }
 
-  /** Whether this node may act in this role, on the control port and in the gossip. */
+  /** Whether the node may act in its certificate's role, on the control port and in gossip. */
   @Override
   public boolean test(Identity peer) {
     ViewSource current = source;

@@ -71,6 +71,7 @@ public record Program(String image, String imageId, List<String> entrypoint, Lis
         .anyMatch(word -> DATABASE_SERVERS.contains(word.replaceFirst(".*/", "")));
   }
 
+  /** Returns the words before the first option, or all words if they run an interpreter. */
   private List<String> withoutOptions() {
     List<String> all = Stream.concat(entrypoint.stream(), command.stream()).toList();
     List<String> beforeOptions = all.stream().takeWhile(word -> !word.startsWith("-")).toList();

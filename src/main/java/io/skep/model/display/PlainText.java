@@ -54,6 +54,7 @@ public final class PlainText {
 
   /** Excludes the joiners U+200C and U+200D, because Persian words and emoji need them. */
   private static boolean needsEscape(int character) {
+    // Control characters, then bidirectional marks, separators and zero-width characters.
     return Character.isISOControl(character)
         || character == 0x061c
         || character == 0x200b

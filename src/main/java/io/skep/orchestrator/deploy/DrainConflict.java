@@ -10,9 +10,9 @@ import io.skep.state.SwarmView;
 import java.util.List;
 
 /**
- * A deployment that is in progress when a node is to be drained. The drain's plan covers only
+ * A stack deployment that is in progress when a node is to be drained. The drain's plan covers only
  * existing tasks, not those that the deployment or its rollback will start. Lists the changed
- * services that would start without the data they have on the node.
+ * services that would start elsewhere, without their local volumes on the drained node.
  */
 public record DrainConflict(DeploymentId id, String stack, List<String> servicesLosingData) {
   public static List<DrainConflict> of(SwarmView view, NodeId node) {

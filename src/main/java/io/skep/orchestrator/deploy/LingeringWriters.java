@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the tasks that may still write to storage which their service no longer mounts, such as the
- * stopping tasks of a removed service. A one-off task counts for the service that it came from.
+ * stopping tasks of a removed service. A one-off task ({@code skep run}) has a derived service ID
+ * and name, and counts for the "real" service that it came from.
  */
 record LingeringWriters(SwarmView view, StackChanges changes) {
   /** Returns such tasks of all removed services, and of the services that are being deployed. */
@@ -33,9 +34,7 @@ record LingeringWriters(SwarmView view, StackChanges changes) {
                     && releasedStorage(task(id)).findAny().isPresent());
   }
 
-  /**
-   * Returns the names of the services whose tasks still use storage that this change will mount.
-   */
+  /** Names the services whose tasks still use storage that this step will start writing to. */
   List<String> servicesBlocking(ServiceStep step) {
     Set<String> acquired = ExclusiveResources.newlyWrittenStorage(step);
     return acquired.isEmpty()

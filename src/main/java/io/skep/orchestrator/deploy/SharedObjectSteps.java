@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds a deployment's outstanding commands for networks and payloads (secrets and configs). */
+/**
+ * Finds a stack deployment's outstanding commands for its shared objects: networks and payloads
+ * (secrets and configs). {@code isSkipped} tests an object's kind and name.
+ */
 public final class SharedObjectSteps {
   private SharedObjectSteps() {}
 
@@ -46,7 +49,7 @@ public final class SharedObjectSteps {
   }
 
   private static Optional<PayloadCommand> command(SwarmView view, PayloadStep step) {
-    SealedBytes content = step.content();
+    SealedBytes content = step.content(); // encrypted; null if only the labels change
     if (content != null) {
       return exists(view, step.object())
           ? Optional.empty()
@@ -71,9 +74,7 @@ public final class SharedObjectSteps {
         .toList();
   }
 
-  /**
-   * Returns the persistence IDs of new payloads that do not exist, whose keys must be destroyed.
-   */
+  /** Returns the IDs of planned payloads that do not exist, to destroy their encryption keys. */
   static List<String> keysToDestroy(SwarmView view, StackChanges changes) {
     return changes.objectsToCreate().stream()
         .filter(object -> object.kind() != EntityKind.NETWORK && !exists(view, object))

@@ -46,6 +46,7 @@ public final class ImageDeliveries {
         yield new ImageDelivery(
             image,
             step.nodes(),
+            // allowPending: the deployment continues even if some tasks fit on no node.
             deployment.spec().allowPending() ? MinCopies.TWO_IF_POSSIBLE : MinCopies.TWO,
             placements(
                 deployment.changes().services().stream()

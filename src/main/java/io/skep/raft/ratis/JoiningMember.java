@@ -59,8 +59,8 @@ public final class JoiningMember implements ServerInterceptor {
 
   private void onRequestVote(RequestVoteRequestProto request, Runnable handler) {
     var member = waitingMember();
-    // No vote for a candidate that lacks committed entries: it may be counting on an earlier
-    // membership of this node.
+    // Ratis refuses to vote unless run as a voter. A candidate that lacks committed entries gets no
+    // vote, because it may be counting on an earlier membership of this node.
     if (member == null || request.getCandidateLastEntry().getIndex() < commitIndex.get()) {
       handler.run();
     } else {

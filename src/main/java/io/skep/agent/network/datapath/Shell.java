@@ -10,14 +10,13 @@ import java.time.Duration;
  * much cheaper than a process for each.
  */
 public final class Shell {
+  // The name in error messages, the timeout, and the output limit in bytes.
   private static final Subprocess SH =
       new Subprocess("the kernel's network tools", Duration.ofSeconds(30), 256 << 20);
 
   private Shell() {}
 
-  /**
-   * A script's standard output, and its standard error, which is empty if all commands succeeded.
-   */
+  /** A script's standard output and error. The latter is empty if all commands succeeded. */
   public record Output(String text, String errors) {}
 
   /** Runs a script with {@code sh}; throws {@link UncheckedIOException} if it takes too long. */

@@ -53,10 +53,10 @@ final class ProbeDevice implements AutoCloseable {
   }
 
   void create(Links.Vxlan vxlan, int mtu) throws IOException {
-    try (Netlink host = Netlink.open(0, Netlink.NETLINK_ROUTE);
+    try (Netlink host = Netlink.open(0, Netlink.NETLINK_ROUTE); // 0: this thread's namespace
         Netlink inside = namespace.netlink()) {
       NewLink device = new NewLink(NAME, MeshAddresses.mac(self.number()), mtu, namespace.pid());
-      host.change(LinkChanges.addVxlan(device, vxlan, false));
+      host.change(LinkChanges.addVxlan(device, vxlan, false)); // false: no proxy ARP
       int index = Links.index(inside, NAME);
       inside.change(LinkChanges.setUp(index));
       inside.change(LinkChanges.addAddress(index, address(self.number(), "/18")));

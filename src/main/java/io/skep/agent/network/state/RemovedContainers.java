@@ -32,7 +32,7 @@ final class RemovedContainers {
         .toList();
   }
 
-  /** Returns the known containers that are not among the engine's current ones. */
+  /** Returns the containers that have an address but no longer exist on Docker Engine. */
   List<TaskEndpoint> findRemoved(List<TaskEndpoint> known, Set<String> current, long nowNanos) {
     List<TaskEndpoint> gone = new ArrayList<>();
     for (TaskEndpoint each : known) {

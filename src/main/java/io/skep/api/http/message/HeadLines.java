@@ -27,10 +27,7 @@ final class HeadLines {
         : !headers.hasToken("Connection", "close");
   }
 
-  /**
-   * Renders a head. Its parts may hold decoded client input, so line breaks in them are rejected or
-   * replaced to prevent header injection.
-   */
+  /** Renders a head. Rejects or replaces line breaks, so client input cannot inject headers. */
   static String render(String first, Headers headers) {
     if (!Syntax.isText(first)) {
       throw new IllegalArgumentException(

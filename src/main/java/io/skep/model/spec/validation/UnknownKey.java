@@ -12,10 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key in the JSON of a spec that the API does not know and ignores, as Docker's API does.
- *
- * @param path such as {@code Mode.Replicated.Replica}
- * @param suggestion a known key at the same level with almost the same spelling, or null
+ * A key in a spec's JSON, such as {@code Mode.Replicated.Replica}, that the API does not know and
+ * ignores, as Docker's does. The suggestion is a similarly spelled key at that level, or null.
  */
 public record UnknownKey(String path, @Nullable String suggestion) {
   /** Returns the unknown keys in a service spec, in document order. */

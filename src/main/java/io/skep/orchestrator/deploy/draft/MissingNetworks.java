@@ -47,6 +47,7 @@ record MissingNetworks(NodeChecks checks, NodeFacts nodes, DraftFindings finding
   }
 
   private Stream<NodeId> nodesWhere(String name, boolean hasNetwork) {
+    // what each node has reported about its engine
     return nodes.inventories().byNode().entrySet().stream()
         .filter(each -> each.getValue().networks().contains(name) == hasNetwork)
         .map(each -> each.getKey());

@@ -24,8 +24,8 @@ import java.util.Optional;
 public record PlanningHistory(StoredEvents history) {
   /**
    * Returns the rollback target for a service whose update is paused: its last fully rolled-out
-   * revision, because the paused spec would replace the tasks that still serve. Empty if the
-   * service cannot return to that revision.
+   * revision, because the paused spec would replace the tasks that still serve. Empty if that
+   * revision has other ports or writable storage, or refers to objects that no longer exist.
    */
   Optional<Version> rollbackTarget(SwarmView view, ServiceId id, Service current) {
     UpdateStatus status = current.updateStatus();
@@ -45,7 +45,7 @@ public record PlanningHistory(StoredEvents history) {
         .filter(lastGood -> References.allExist(view, lastGood.spec()));
   }
 
-  /** Returns the spec of a removed network; empty if retention has deleted its events. */
+  /** Returns the spec of a removed network; empty if history retention has deleted it. */
   Optional<NetworkSpec> network(String id) {
     return firstEvent(EntityKind.NETWORK.persistenceId(id), NetworkCreated.class)
         .map(NetworkCreated::spec);
@@ -56,7 +56,7 @@ public record PlanningHistory(StoredEvents history) {
     return startEvent(id).map(started -> started.spec().undoes()).flatMap(this::changesOf);
   }
 
-  /** Returns the changes of a deployment; empty if retention has deleted its events. */
+  /** Returns the changes of a deployment; empty if history retention has deleted them. */
   Optional<StackChanges> changesOf(DeploymentId id) {
     return startEvent(id).map(DeploymentStarted::changes);
   }

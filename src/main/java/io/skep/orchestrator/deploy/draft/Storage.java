@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A volume or a host path that a service mounts, and that a node can check for. (The type {@link
- * LogDriver} also describes volume drivers.)
+ * A volume or a host path that a service mounts, and whose existence a node can check. (The type
+ * {@link LogDriver} also describes volume drivers.)
  *
  * @param autoCreated whether a node creates it if it is missing
  * @param local whether it may be on the disk of a single node, and hold a service's data
@@ -46,7 +46,7 @@ record Storage(String source, String target, boolean writable, boolean autoCreat
     Optional<LogDriver> driver = options.map(VolumeOptions::driverConfig); // also for volumes
     Map<String, String> settings = driver.map(LogDriver::options).orElse(Map.of());
     boolean isLocal = LocalVolumes.isLocal(driver.map(LogDriver::name).orElse(null), settings);
-    // A stack's own volumes have its label; only those declared external lack it.
+    // A stack's own volumes have its namespace label; only those declared external lack it.
     boolean isOwn =
         options.map(VolumeOptions::labels).orElse(Map.of()).containsKey(StackSpec.NAMESPACE);
     return Stream.concat(
