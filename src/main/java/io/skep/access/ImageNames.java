@@ -14,8 +14,8 @@ public final class ImageNames {
   private ImageNames() {}
 
   /**
-   * Returns the actions needed to give a service an image of this repository. None are needed if
-   * its {@code old} spec already uses the repository, so that its team can roll it back.
+   * Returns the permissions needed to give a service an image of this repository. None are needed
+   * if its {@code old} spec already uses the repository, so that its team can roll it back.
    */
   public static List<Action> actionsToUse(String repository, @Nullable ServiceSpec old) {
     return old != null

@@ -20,7 +20,7 @@ public final class MissingRight {
         rights.rules().stream()
             .filter(rule -> rule.overlaps(new Action(action.verb(), action.kind())))
             .toList();
-    if (labels == null) {
+    if (labels == null) { // the action is on any object of its kind
       return relatedRules.isEmpty() ? right : right + " without labels";
     }
     if (action.kind() == Kind.VOLUME || action.kind() == Kind.IMAGE) {

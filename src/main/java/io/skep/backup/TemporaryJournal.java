@@ -10,7 +10,7 @@ import java.util.List;
 
 /** A temporary Raft journal with the events of a backup or export, up to {@code lastIndex}. */
 record TemporaryJournal(RaftEventTarget target, long lastIndex) implements EventSource {
-  /** Creates the journal in a directory that must not exist, and that the caller deletes. */
+  /** Creates it in a new directory, which the caller deletes. Its member's address is a dummy. */
   static TemporaryJournal create(Path workDir, long lastIndex) throws IOException {
     return new TemporaryJournal(
         RaftEventTarget.create(workDir, "reader", "127.0.0.1:1"), lastIndex);

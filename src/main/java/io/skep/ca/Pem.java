@@ -43,7 +43,6 @@ public final class Pem {
     return all;
   }
 
-  /** Reads the first certificate of a chain, which is the node's own. */
   public static X509Certificate firstCertificate(String text) {
     return certificates(text).getFirst();
   }

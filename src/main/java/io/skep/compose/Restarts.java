@@ -12,6 +12,7 @@ final class Restarts {
 
   private Restarts() {}
 
+  // Returns null for Swarm's default. A stack file ignores "restart: no", with a warning.
   static @Nullable RestartPolicy read(Project project, Value service, Dependencies dependencies) {
     boolean mustComplete = dependencies.isAwaitedToComplete(service);
     Value policy = service.get("deploy").get("restart_policy");

@@ -13,7 +13,7 @@ record SharedNamespaces(Project project) {
 
   List<Reference> references(Value service) {
     List<Reference> all = new ArrayList<>();
-    if (!project.isCompose()) {
+    if (!project.isCompose()) { // a file for docker stack deploy
       return all;
     }
     namespace(service.get("network_mode"), ContainerOption.NETWORK).ifPresent(all::add);

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Limits how many agents register at a time, in order of arrival. Not thread-safe. */
+/** Limits how many nodes' agents register at a time, in order of arrival. Not thread-safe. */
 final class RegistrationLimiter {
   private final int maxConcurrent;
   private final Set<ActorRef<AgentMessage>> waiting = new LinkedHashSet<>();

@@ -14,7 +14,7 @@ final class EventMigrations {
   /** The migrations of this release. There are none yet, as all events are still in version 1. */
   static final EventMigrations CURRENT = new EventMigrations(Map.of());
 
-  // By the name and version that they convert.
+  // Keyed by the manifest (event name and version) that a step converts from.
   private final Map<Manifest, UnaryOperator<JsonNode>> steps;
 
   EventMigrations(Map<Manifest, UnaryOperator<JsonNode>> steps) {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 public final class EventNames {
   private static final String TERM_OPENED = "term-opened"; // a new leader has begun its Raft term
 
-  /** The name of an event whose content history retention has deleted. Shown, but never stored. */
+  /** Shown for an event whose content the retention policy has deleted; never stored. */
   private static final String EMPTIED = "content-removed";
 
   private EventNames() {}

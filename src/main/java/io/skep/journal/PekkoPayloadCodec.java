@@ -6,10 +6,8 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializers;
 
 /**
- * Serializes payloads with Pekko's serializers.
- *
- * <p>It calls {@link Serialization} and not the serializers directly, so that actor references
- * contain an address that is valid on other nodes.
+ * Serializes payloads with Pekko's serializers. It calls {@link Serialization} and not the
+ * serializers directly, so that actor references contain an address that is valid on other nodes.
  */
 public final class PekkoPayloadCodec implements PayloadCodec {
   private final Serialization serialization;

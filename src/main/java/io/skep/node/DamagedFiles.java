@@ -63,6 +63,7 @@ public final class DamagedFiles {
     String demote =
         "if the other managers have a leader, run on one of them \"docker node demote %s\". %s"
             .formatted(node, replace);
+    // Without a readable state, assume that the manager has joined the Raft group.
     boolean isRaftMember = state.map(SwarmState::member).orElse(true);
     return switch (isRaftMember ? managerCount(swarmDir) : 0) {
       case 0 -> "This node is a manager: " + demote + " Only if it is the last manager, " + restore;

@@ -16,6 +16,7 @@ public final class ManagerHints {
       "If managers have new addresses, run \"skep move --manager ADDRESS\" here with one of them;"
           + " see \"Renumber a swarm\" in docs/nodes.md.";
 
+  // The addresses that managers have reported for themselves.
   private final Map<NodeId, String> announced = new ConcurrentHashMap<>();
   private volatile List<String> fromOperator = List.of();
   private volatile List<String> discovered = List.of();

@@ -22,7 +22,7 @@ public final class StoredFormat implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);
 
   private final Path file;
-  private int stored = Release.V0_1.format();
+  private int stored = Release.V0_1.format(); // applies if there is no file
 
   /** Throws {@link StartupException} if this release cannot read the swarm in this directory. */
   public StoredFormat(Path swarmDir) {

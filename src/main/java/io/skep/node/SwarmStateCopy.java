@@ -60,7 +60,6 @@ final class SwarmStateCopy {
     }
   }
 
-  /** Returns the state in {@code state.json}; empty if the file is missing or damaged. */
   static Optional<SwarmState> tryRead(Path swarmDir) {
     return tryParse(swarmDir.resolve(SwarmState.FILE));
   }

@@ -29,7 +29,7 @@ final class UpdateParallelism {
   UpdateLoad load(List<SlotTasks> slots) {
     long busy = 0;
     long unplaced = 0;
-    long fewerRunning = 0;
+    long fewerRunning = 0; // slots running before the update, minus those running now
     for (SlotTasks slot : slots) {
       List<SlotTask> created = tasksOfUpdate.apply(slot);
       fewerRunning += (ranBefore(slot, created) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
@@ -38,7 +38,7 @@ final class UpdateParallelism {
           continue; // The update no longer waits for this task.
         }
         if (task.isWanted() && task.isUnplaceable() && !slot.isRunning()) {
-          unplaced++;
+          unplaced++; // no node fits the task
         } else if (isBusy(task)) {
           busy++;
         }
@@ -47,7 +47,7 @@ final class UpdateParallelism {
     return new UpdateLoad(busy, unplaced, fewerRunning, 0);
   }
 
-  /** Whether the slot was running when the update reached it; if not reached, when it began. */
+  /** Whether the slot was running when it got its first new task, or else at the update's start. */
   private boolean ranBefore(SlotTasks slot, List<SlotTask> created) {
     if (created.isEmpty()) {
       UpdateStatus status = service.service().updateStatus();
@@ -70,7 +70,7 @@ final class UpdateParallelism {
         && (task.endedAt() == null || !task.endedAt().isBefore(time));
   }
 
-  /** Whether the task is not running yet, or has been for less than the update delay. */
+  /** Whether the task has not run for the update delay yet. Plans a wake-up for the delay's end. */
   private boolean isBusy(SlotTask task) {
     Instant settled = ranOrStoppedAt(task);
     return settled == null || !service.isDueElseSchedule(settled.plusNanos(delayNanos));

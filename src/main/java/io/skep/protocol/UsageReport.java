@@ -12,17 +12,12 @@ public record UsageReport(List<Series> series, Points total) implements AgentAns
   }
 
   /**
-   * The usage of one service, or of one of its slots (replica positions).
-   *
-   * @param service empty for the sum of all services that the request did not name
-   * @param task the newest task of the slot; empty for a whole service
+   * The usage of a service (empty for the sum of those that the request did not name), or of one of
+   * its slots (replicas). {@code task} is the slot's newest task; empty for a whole service.
    */
   public record Series(String service, long slot, String task, Points points) {}
 
-  /**
-   * For each time step, the average CPU use in millionths of a core and the peak memory in bytes;
-   * -1 if nothing was measured in that step.
-   */
+  /** Per time step: average CPU in millionths of a core, and peak bytes; -1 if not measured. */
   public record Points(List<Long> microCpus, List<Long> memory) {
     public Points {
       microCpus = List.copyOf(microCpus);

@@ -52,7 +52,6 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
         .orElse(tasks.getLast());
   }
 
-  /** Returns the node of the newest assigned task. */
   public Optional<NodeId> lastNode() {
     return tasks.reversed().stream()
         .flatMap(each -> Stream.ofNullable(each.task().nodeId()))
@@ -60,9 +59,9 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
   }
 
   /**
-   * Returns the times at which failed tasks were replaced, since the last successful run of a
-   * periodic task. A restart in a matching spec revision also counts if the swarm state no longer
-   * has its task, because how that task ended is unknown.
+   * Returns the times at which failed tasks were replaced, since the last successful run of a task
+   * that its restart policy reruns periodically. A restart in a matching spec revision also counts
+   * if the swarm state no longer has its task, because how that task ended is unknown.
    */
   public NavigableSet<Instant> restartTimes(
       SwarmView view, LongPredicate revisions, Predicate<Task> hasFailed) {

@@ -23,7 +23,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Serves a control port connection with Pekko HTTP: streams, WebSockets and older nodes. */
+/** Serves a node-to-node connection with Pekko HTTP, for streams, WebSockets and older nodes. */
 record HttpConnectionServer(
     ControlRequestHandler handler, ControlSettings settings, Materializer materializer) {
   private static final Executor BLOCKING = Thread::startVirtualThread;

@@ -21,7 +21,7 @@ public interface JoinService {
 
   /**
    * Returns the role and issuer that a node's certificate should have. Throws if this manager does
-   * not know the node, or may be behind {@code knownIndex}, the last node removal the node knows.
+   * not know the node, or may lag behind {@code knownIndex}: the last removal that the node knows.
    */
   CertificatePolicy policy(NodeId node, long knownIndex);
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lifecycle of a task in a recorded period of the log, which a simulation (what-if replay)
- * imitates: how long each phase took, how the task ended, and when the managers decided on it. A
+ * The lifecycle of a task in a recorded period of the log, which a simulation imitates: how long
+ * each phase (such as starting) took, how the task ended, and when the managers decided on it. A
  * phase occurs several times if the node was disconnected in between. Mutable while recording.
  */
 final class TaskLifecycle {

@@ -20,10 +20,7 @@ import org.slf4j.LoggerFactory;
 record ExitCauses(Engine engine) {
   private static final Logger LOG = LoggerFactory.getLogger(ExitCauses.class);
 
-  /**
-   * Long, because the engine is slow after a reboot, and a timeout would let exit code 0 mark a
-   * stopped task as complete.
-   */
+  /** Long: the engine is slow after a reboot, and a timeout could mark a stopped task complete. */
   private static final Duration TIMEOUT = AgentSettings.ENGINE_HANG_TIMEOUT;
 
   /**

@@ -27,6 +27,7 @@ record ReusedContainer(Engine engine, AssignedTask task) {
       return Optional.of("the previous one was removed");
     }
     String slotPrefix = task.name().substring(0, task.name().lastIndexOf('.') + 1);
+    // Reuse only a container that has run, for another task of the same slot (replica).
     if (previous.startedAt() == null
         || !previous.name().startsWith(slotPrefix)
         || previous.name().equals(task.name())) {

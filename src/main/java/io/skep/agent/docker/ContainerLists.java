@@ -19,7 +19,7 @@ record ContainerLists(EngineApi api) {
     if (task == null) {
       return list(labelFilter);
     }
-    // A reused container keeps its first task's label, so fall back to searching by name.
+    // Docker keeps the first task's label on a reused container, so fall back to its name.
     return Stream.of(labelFilter, EngineNetworks.filter("name", "\\." + task + "$"))
         .map(
             filter ->

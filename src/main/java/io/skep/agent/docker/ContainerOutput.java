@@ -13,7 +13,6 @@ import java.util.Map;
 final class ContainerOutput {
   private ContainerOutput() {}
 
-  /** Passes the output to the sink, and returns when the output ends. */
   static void read(EngineApi api, String path, LogRequest request, LogSink sink) {
     try (Response response = api.stream(Method.GET, path, query(request), Map.of())) {
       LogReader reader = new LogReader(sink);

@@ -69,7 +69,6 @@ public record ContainerView(
         : startedAt != null;
   }
 
-  /** Returns the container's part of the task status. */
   public ContainerStatus status() {
     return new ContainerStatus(id, pid, exitCode);
   }

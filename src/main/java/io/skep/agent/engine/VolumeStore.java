@@ -12,7 +12,7 @@ import java.util.Optional;
 public interface VolumeStore {
   record Volume(String driver, Map<String, String> options, Map<String, String> labels) {}
 
-  /** Returns a writable path to the directory that has each local volume's {@code NAME/_data}. */
+  /** Returns a writable path to the directory with the local volumes, as {@code NAME/_data}. */
   Path directory();
 
   Optional<Volume> find(String name);
@@ -26,7 +26,7 @@ public interface VolumeStore {
   /** Returns the containers that mount each of these volumes, running or not. */
   Map<String, List<VolumeSurvey.User>> users(List<String> names);
 
-  /** Describes the named container as a writer of volumes; empty if it is gone. */
+  /** Returns a container's labels, image and command; empty if the container is gone. */
   Optional<VolumeWriter> describeWriter(String container);
 
   /** Fills in the image's default entrypoint and command, if the engine has the image. */

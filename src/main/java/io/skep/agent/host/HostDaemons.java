@@ -33,10 +33,7 @@ public final class HostDaemons {
   private final NodeId self;
   private final TmpfsDirectory tmpfs;
 
-  /**
-   * Whether another daemon manages the host's overlay networks, which is the only sign of an older
-   * release that locks no file.
-   */
+  /** Whether another daemon runs overlay networks: the only sign of a release without locks. */
   private final BooleanSupplier otherHasNetworks;
 
   public HostDaemons(NodeId self, TmpfsDirectory tmpfs, BooleanSupplier otherHasNetworks) {

@@ -29,7 +29,7 @@ final class HostPeers {
   private static final int MAX_LINES = 20_000;
   private static final Pattern NAME_SERVER = Pattern.compile("\\s*nameserver\\s+([0-9.]+)(\\s|$)");
 
-  /** Captures the remote address of an established connection; Java's are IPv4-mapped. */
+  /** Captures the remote address of an established connection; Java's sockets are IPv4-mapped. */
   private static final Pattern CONNECTED =
       Pattern.compile(
           "\\s*\\d+: \\S+ (?:0{16}(?:FFFF0000|0000FFFF))?(\\p{XDigit}{8}):\\p{XDigit}{4} 01 ");
@@ -44,6 +44,7 @@ final class HostPeers {
     return lines.stream()
         .flatMap(line -> address(line).stream())
         .distinct()
+        // "peer" stands in for the name of a network interface.
         .map(address -> new HostRoute(address + "/32", "peer", false))
         .toList();
   }

@@ -24,7 +24,6 @@ public final class LastDescription {
     fallback = contents.description().map(stored -> stored.withRelease(Release.CURRENT));
   }
 
-  /** Stores a description from the engine, and returns it. */
   public NodeDescription save(NodeDescription description) {
     fallback = Optional.empty();
     var _ = calls.runWithoutTimeout(() -> store.write(description));

@@ -31,7 +31,7 @@ public sealed interface TaskMessage {
     DELETE,
     /** The backoff after a failed step is over. */
     RETRY,
-    /** A timer: if the task still waits for its secret drivers, report that. */
+    /** A timer: if the task still waits for the drivers that supply its secrets, report that. */
     SECRET_DRIVERS_SLOW,
     /** Everything that belonged to a deleted task has been removed. */
     REMOVED

@@ -25,7 +25,7 @@ final class UsageHistory {
 
   private record SlotHistory(String task, UsageRing ring) {}
 
-  private final long intervalMillis;
+  private final long intervalMillis; // between samples, in milliseconds
 
   /** Ordered from least to most recently sampled. */
   private final SequencedMap<Key, SlotHistory> slots = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ final class UsageHistory {
 
   /**
    * Answers a manager's query, with a series per slot, or per service if it asks for 0 slots. If
-   * its clock differs from this node's by whole intervals, the samples are shifted to match.
+   * the manager's clock differs from ours by whole intervals, the samples are shifted to match.
    */
   synchronized UsageReport report(AgentQuestion.ReadUsage query, long nowMillis) {
     long end = query.end() + (nowMillis - query.now()) / intervalMillis * intervalMillis;
@@ -63,7 +63,7 @@ final class UsageHistory {
     Function<UsageRing, UsageReport.Points> points =
         ring -> ring.downsample(intervalMillis, end, query.step(), query.points());
     Set<String> requested = Set.copyOf(query.services());
-    UsageRing total = new UsageRing(oldest);
+    UsageRing total = new UsageRing(oldest); // also counts those without their own series
     Map<String, UsageRing> services = new TreeMap<>();
     List<UsageReport.Series> series = new ArrayList<>();
     slots

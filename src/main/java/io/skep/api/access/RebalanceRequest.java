@@ -23,7 +23,7 @@ final class RebalanceRequest {
 
   private RebalanceRequest() {}
 
-  /** Returns the required permissions. Puts the IDs into the body unless all may be updated. */
+  /** Returns the required permissions. For a limited client, puts service IDs into the body. */
   static RequestActions read(RequestContext context) throws IOException {
     RequestActions actions =
         context.rights().allows(UPDATE_ALL_SERVICES)
@@ -37,6 +37,7 @@ final class RebalanceRequest {
     SwarmView view = context.view();
     List<String> requestedNames =
         request.json().path("services").valueStream().map(JsonNode::asText).toList();
+    // Until an upgrade is finished, the leader may not understand a list of allowed services.
     if (requestedNames.isEmpty() && !view.supports(Feature.LIMITED_REBALANCE)) {
       throw new ApiException(
           400, "services: none (expected: names, until the upgrade is finished)");
@@ -55,7 +56,7 @@ final class RebalanceRequest {
       boolean isAllowed = context.rights().allows(update);
       if (isAllowed || !requestedNames.isEmpty()) {
         ids.add(service.id());
-        // Rebalancing skips a service whose labels require approval, so ask for no approval.
+        // Rebalancing skips a service that needs a second person's approval, so ask for none.
         if (!isAllowed || !view.policy().labelsRequireApproval(service.labels())) {
           needs.putIfAbsent(update, name);
         }

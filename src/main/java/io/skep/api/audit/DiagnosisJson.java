@@ -15,7 +15,7 @@ import io.skep.diagnosis.why.WhyContext;
 import io.skep.model.DeploymentId;
 import java.util.Optional;
 
-/** Renders the readable explanation that {@code skep why} shows as JSON. */
+/** Renders as JSON the answer of {@code skep why}: the chain of events that led to a state. */
 final class DiagnosisJson {
   private DiagnosisJson() {}
 
@@ -38,6 +38,7 @@ final class DiagnosisJson {
     Rights rights = context.visibility().permissions().rights();
     RelatedTasks.addTo(
         json, context.view(), diagnosis.chain(), context.viewsBefore(diagnosis.chain()), rights);
+    // If the subject is a deployment that failed at a service, say whether its logs may be read.
     String id = diagnosis.chain().getFirst().id();
     context
         .view()

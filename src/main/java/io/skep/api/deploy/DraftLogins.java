@@ -35,7 +35,7 @@ final class DraftLogins {
   private static CompletionStage<CheckedStep> checkLogin(
       LoginSelector selector, LoginCandidates candidates, ServiceStep step) {
     ServiceStep.Version to = step.to();
-    if (to == null) {
+    if (to == null) { // the step has no new spec for the service
       return CompletableFuture.completedStage(new CheckedStep(step, List.of()));
     }
     LoginCandidates.Ranking logins = candidates.rank(step);

@@ -19,6 +19,7 @@ record VisibleEvents(EventVisibility visibility) {
   private static final String SERVICE_ID_LABEL = "com.docker.swarm.service.id";
   private static final String BLOCKING_DISPATCHER = "pekko.actor.default-blocking-io-dispatcher";
 
+  /** Keeps only the name if the client may not see the object as it was before the event. */
   Source<SwarmEvent, NotUsed> filterSwarmEvents(Source<SwarmEvent, NotUsed> all) {
     return visibility.permissions().isUnrestricted()
         ? all

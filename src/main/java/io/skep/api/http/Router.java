@@ -47,15 +47,12 @@ public final class Router {
     return Optional.empty();
   }
 
-  /** Collects routes. Each part of the API adds its own. */
   public static final class Builder {
     private final List<Route> routes = new ArrayList<>();
 
     private Builder() {}
 
-    /**
-     * Adds another router's routes, with each handler replaced by {@code wrap(method, handler)}.
-     */
+    /** Adds another router's routes; {@code wrap} gets each method and handler, and replaces it. */
     public Builder include(Router other, BiFunction<String, Handler, Handler> wrap) {
       for (Route route : other.routes) {
         routes.add(

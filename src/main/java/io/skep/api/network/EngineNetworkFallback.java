@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * networks can still be inspected; lists, and requests for other networks, fail.
  */
 record EngineNetworkFallback(ManagerGate gate, LocalNetworks local) {
-  /** Wraps a handler that needs the swarm's state, and falls back to the engine without it. */
+  /** Wraps a handler that needs up-to-date swarm state; asks the engine if there is none. */
   Handler orEngine(Handler handler) {
     return request ->
         asksOnlyForLocal(request)

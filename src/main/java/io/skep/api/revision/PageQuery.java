@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * The page of a service's revisions that a request asks for: at most {@code limit} entries, older
- * than revision {@code before}. {@code collapseSeries} merges consecutive scheduled runs or
- * autoscalings.
+ * than revision {@code before}. {@code collapseSeries} merges consecutive revisions that a schedule
+ * or the autoscaler made.
  */
 record PageQuery(long before, int limit, boolean collapseSeries) {
   private static final int DEFAULT_LIMIT = 50;

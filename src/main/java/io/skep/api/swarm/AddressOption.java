@@ -7,9 +7,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address from {@code --listen-addr} or {@code --advertise-addr}.
- *
- * @param device the network interface that the host was resolved from; null if an IP was given
+ * An address from {@code --listen-addr} or {@code --advertise-addr}. The device is the network
+ * interface that the host was resolved from; null if an IP address was given.
  */
 record AddressOption(String host, int port, @Nullable String device) {
   static final int DEFAULT_PORT = 2377;

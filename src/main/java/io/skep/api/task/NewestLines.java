@@ -61,7 +61,6 @@ final class NewestLines {
     return Optional.ofNullable(newestDropped);
   }
 
-  /** Returns the lines, the oldest first. */
   synchronized List<Line> lines() {
     return List.copyOf(lines);
   }

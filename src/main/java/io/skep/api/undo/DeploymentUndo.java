@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Plans the undo of a deployment (one {@code skep deploy}), which takes a single request. The view
+ * Plans the undo of a deployment (one {@code skep deploy}); the plan is a single request. The view
  * is a snapshot of the swarm's state. A {@link StackCommand} is one {@code docker stack deploy} or
  * {@code docker stack rm}, made of several requests.
  */

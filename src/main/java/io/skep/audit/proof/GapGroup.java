@@ -6,8 +6,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Checks that the events without a payload ("emptied", or "gaps") in a group of a log export match
- * the group's signed list. A group is 256 consecutive events, or those from outside the range.
+ * Checks that the events whose payload was removed ("emptied" events, or "gaps") in a group of a
+ * log export match the group's signed list. A group is 256 consecutive events, or the events from
+ * outside the exported range. The list is a bit set, signed with the export's root hash.
  */
 final class GapGroup {
   private final String name;

@@ -61,7 +61,6 @@ public final class SigningKey {
     }
   }
 
-  /** Omits the key. */
   @Override
   public String toString() {
     return PREFIX + "...";

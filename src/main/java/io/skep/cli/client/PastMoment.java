@@ -9,8 +9,8 @@ import java.util.function.Function;
 
 /**
  * Converts a point in time that a user typed to what the API takes: an event index or an exact
- * time. The CLI does this because only it knows the user's time zone. All methods throw {@link
- * CommandFailed} for text that they cannot parse.
+ * time. A typed time stands for a range, such as a whole second. Only the CLI knows the user's time
+ * zone. All methods throw {@link CommandFailed} for text that they cannot parse.
  */
 public final class PastMoment {
   /** The environment variable that makes skep commands read a past state. */

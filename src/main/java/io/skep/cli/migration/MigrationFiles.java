@@ -14,9 +14,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * The files of a migration from Docker Swarm, in the Skep daemon's data directory. The daemon
- * deletes the subdirectory {@code migration} at the end. The key of the saved swarm is stored
- * outside it, because jobs may still be imported from that file.
+ * The files of a migration from Docker Swarm, in the Skep daemon's data directory; the "record" is
+ * this host's progress. The daemon deletes the subdirectory {@code migration} at the end. The saved
+ * swarm's key is stored outside it, because jobs may still be imported from that file.
  */
 record MigrationFiles(Path dataDir) {
   static final MigrationFiles DEFAULT = new MigrationFiles(Path.of("/var/lib/skep"));

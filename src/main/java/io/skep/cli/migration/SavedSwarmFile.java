@@ -24,8 +24,8 @@ import java.util.List;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Stores a {@link SavedSwarm} as JSON in a file that is encrypted with the age format. The first
- * write creates the file {@code key} with the secret key.
+ * Stores a {@link SavedSwarm} (the objects of a Docker Swarm that is being migrated) as JSON in a
+ * file encrypted in the age format. The first write creates the secret key's file {@code key}.
  */
 record SavedSwarmFile(Path file, Path key) {
   private static final String VERSION_FIELD = "skepMigration";

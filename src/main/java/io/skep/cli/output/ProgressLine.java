@@ -22,7 +22,6 @@ public final class ProgressLine implements AutoCloseable {
     show("%s %,d of %,d events".formatted(verb, events, total), (int) (100 * events / total));
   }
 
-  /** Shows a percentage, at most five times a second. */
   public void show(String label, int percent) {
     long now = System.nanoTime();
     if (isEnabled && now - lastDrawNanos > REDRAW_INTERVAL_NANOS) {

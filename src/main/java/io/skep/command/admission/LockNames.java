@@ -3,7 +3,7 @@ package io.skep.command.admission;
 import io.skep.model.EntityKind;
 import io.skep.model.spec.PortConfig;
 
-/** The names and modes of the locks that commands take. Only equal modes can share a lock. */
+/** Names and modes of the locks that keep commands apart. Only equal modes can share a lock. */
 final class LockNames {
   /** Guards the existence and identity of the ingress network. */
   static final String INGRESS = "the ingress network";

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * share ports that are published in host mode.
  */
 final class PublishedPortRules {
-  // commands share a lock if they use the same mode
+  // lock modes; commands share a lock if they use the same mode
   private static final String EXPLICIT_PORT_MODE = "named";
   private static final String HOST_MODE = "published on hosts";
 
   private PublishedPortRules() {}
 
-  /** Refuses new labels that bind ports to host addresses while a node may not support them. */
+  /** Refuses new labels that bind ports to host addresses, until all nodes can support them. */
   static Optional<Rejection> checkSupported(
       SwarmView view, @Nullable Service before, ServiceSpec spec) {
     PublishLabels requested = PublishLabels.of(spec.labels());
@@ -44,7 +44,7 @@ final class PublishedPortRules {
   /** Adds the locks that keep concurrent commands from taking the same port. */
   static void lock(ServiceSpec spec, LockSet locks) {
     for (PortConfig port : Endpoints.ports(spec)) {
-      if (Endpoints.isDynamic(port)) {
+      if (Endpoints.isDynamic(port)) { // the swarm picks the port number
         locks.exclusive(LockNames.AUTO_ASSIGNED_PORTS);
       } else if (port.publishedPort() != 0) {
         if (Endpoints.isIngress(port)) {

@@ -10,10 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 
-/**
- * Validates Pekko's settings by starting a throw-away actor system, because only Pekko knows which
- * classes, dispatchers and values it accepts.
- */
+/** Validates Pekko's settings in a throw-away actor system, as only Pekko knows what is valid. */
 final class PekkoConfigCheck {
   private static final List<String> PLUGINS =
       List.of("skep.raft-journal", "skep.raft-snapshots", "skep.cassandra-journal");

@@ -7,7 +7,7 @@ import io.skep.node.AdvertiseAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Derives from an init or join request how each node address was chosen, such as by interface. */
+/** Derives from an init or join request whether each node address is fixed or an interface's. */
 final class AddressSources {
   private AddressSources() {}
 

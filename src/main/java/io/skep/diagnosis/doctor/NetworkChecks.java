@@ -13,7 +13,6 @@ import java.util.List;
 final class NetworkChecks {
   private NetworkChecks() {}
 
-  /** Warns of overlay networks whose subnets overlap with other networks of a node. */
   static List<Check> ofSubnets(SwarmView view) {
     return SubnetOverlap.all(view).stream()
         .map(
@@ -33,7 +32,9 @@ final class NetworkChecks {
     NetworkReport report = HostFindings.of("this node", node.state().nodeId(), node.examineHost());
     List<Check> checks = new ArrayList<>();
     report.faults().forEach(each -> checks.add(Check.error("network", describe(each))));
+    // Parts that could not be checked, and so may not work.
     report.unchecked().forEach(each -> checks.add(Check.warning("network", describe(each))));
+    // Networks that work, but have Skep 0.2.0's layout, with the gateway on the host itself.
     report.hostGateways().forEach(each -> checks.add(Check.warning("layout", describe(each))));
     return checks;
   }

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 public record HttpsEndpoint(String service, List<String> addresses) {
   private static final int HTTPS_PORT = 443;
 
-  /** Returns empty if no service publishes the port. */
   public static Optional<HttpsEndpoint> of(SwarmView view) {
     return view.services().entrySet().stream()
         .flatMap(

@@ -21,7 +21,7 @@ final class LostSecretAdvice {
 
   /**
    * Returns the commands that replace the missing secret or config; an empty list if the service no
-   * longer uses it, and empty if the task failed for another reason.
+   * longer uses it, and an empty Optional if the task failed for another reason.
    */
   static Optional<List<String>> advice(
       String error, TaskSpec failedSpec, String service, @Nullable TaskSpec currentSpec) {

@@ -12,8 +12,8 @@ public sealed interface ClusterCommand {
   record InitializeSwarm(ClusterEvent.SwarmInitialized swarm) implements ClusterCommand {}
 
   /**
-   * Replaces the spec and, if given, the tokens, the unlock key, and the root CA or its key. Is
-   * refused unless {@link Cluster#revision} is still the one that the client has seen.
+   * Replaces the spec and, if given, the join tokens, the unlock key, and the root CA or its key.
+   * Is refused unless {@link Cluster#revision} is the expected one. "Sealed" means encrypted.
    */
   record UpdateSwarm(
       SwarmSpec spec,
@@ -27,7 +27,7 @@ public sealed interface ClusterCommand {
   /** Makes the next root CA the root, unless a rotation to another key has begun meanwhile. */
   record FinishRootRotation(String issuerPublicKey) implements ClusterCommand {}
 
-  /** Records that the log may diverge from copies, after a restore or --force-new-cluster. */
+  /** Records that the event log may differ from copies, after a restore or a forced new cluster. */
   record StartBranch(Branch branch) implements ClusterCommand {}
 
   /** Adds a pass: a join token with limited lifetime and uses, identified by its fingerprint. */

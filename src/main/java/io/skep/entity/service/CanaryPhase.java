@@ -37,7 +37,7 @@ public record CanaryPhase(
    */
   static @Nullable ServiceSpec stableSpecAfter(Service before, ServiceUpdated event) {
     ServiceSpec stable = before.previousSpec();
-    boolean scales =
+    boolean scales = // automatic: Skep made the update
         event.automatic() != null || !before.spec().replicas().equals(event.spec().replicas());
     return stable != null && event.canaries() == CanaryStep.KEEP && scales
         ? stable.withMode(event.spec().mode())

@@ -13,7 +13,7 @@ public sealed interface VolumeCommand {
   /** Creates the volume; the caller must have validated the spec. */
   record CreateVolume(VolumeSpec spec) implements VolumeCommand {}
 
-  /** Sets the availability; the admission rules check the version, which the client has read. */
+  /** Sets the availability. The version is the one the client has read; it is checked earlier. */
   record UpdateVolume(String availability, long version) implements VolumeCommand {}
 
   /** Removes the volume. With {@code force}, even while in use; its data is then retained. */
@@ -34,7 +34,7 @@ public sealed interface VolumeCommand {
   /** Blocks all calls of the CSI driver, after the swarm was restored from a backup. */
   record SuspendVolume() implements VolumeCommand {}
 
-  /** Unmounts and detaches it from nodes where it may be attached if the log has lost events. */
+  /** Unmounts and detaches it from hosts to which events that the log lost may have attached it. */
   record DetachFromHosts(List<Attachment.Host> hosts) implements VolumeCommand {}
 
   /** Records the outcome of a driver call. The epoch is 0 for the creation and the deletion. */

@@ -46,6 +46,7 @@ final class CommitTracker {
     }
     // Must be read after the rows. If no other leader has taken over by now, any later one will see
     // at least these rows.
+    // The row has the newest opened term, and the newest term whose start is recorded.
     var current = tables.terms().readOpenTerm();
     if (current.newestRecordedTerm() != termHistory.newestTerm()) {
       readTerms(tables);

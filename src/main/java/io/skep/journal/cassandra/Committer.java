@@ -39,7 +39,7 @@ final class Committer {
     var previous = commits.lastPosition();
     var previousExists =
         backToBack ? CompletableFuture.completedFuture(true) : tables.log().existsAsync(previous);
-    tables.entityWriter().write(batch.rows());
+    tables.entityWriter().write(batch.rows()); // runs while the check is pending
     if (!Replies.await(previousExists)) {
       throw new EventsLostException(LostRows.upTo(previous.index(), previous));
     }

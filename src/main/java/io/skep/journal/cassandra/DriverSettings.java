@@ -28,7 +28,7 @@ final class DriverSettings {
     var loader =
         DriverConfigLoader.programmaticBuilder()
             .withStringList(DefaultDriverOption.CONTACT_POINTS, config.contactPoints())
-            // With early resolution the driver would ignore names that cannot be resolved yet,
+            // With early resolution, the driver would ignore names that cannot be resolved yet,
             // connect to 127.0.0.1 if none is left, and not notice when the address of a name
             // changes.
             .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)

@@ -12,7 +12,7 @@ import java.util.Objects;
  * keyspace's tables never change after its creation. Calls block and throw the driver's exceptions.
  */
 final class LossReports {
-  private static final long BUCKET = -1;
+  private static final long BUCKET = -1; // the partition key
 
   private final CqlSession session;
   private final PreparedStatement insert;

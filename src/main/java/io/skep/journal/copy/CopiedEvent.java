@@ -62,10 +62,7 @@ public record CopiedEvent(
     return !opensTerm() && EmptiedPayload.digestIn(sealed).isPresent();
   }
 
-  /**
-   * Returns the decrypted, still serialized payload. Throws {@link EventUnreadableException} if the
-   * key is wrong or the bytes were changed.
-   */
+  /** Decrypts the payload; throws {@link EventUnreadableException} if key or bytes are wrong. */
   public byte[] payload(PayloadCipher cipher) {
     return opensTerm() ? sealed : cipher.open(sealed, associatedData(persistenceId, sequenceNr));
   }

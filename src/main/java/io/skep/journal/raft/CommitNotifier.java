@@ -70,7 +70,7 @@ final class CommitNotifier {
     }
   }
 
-  /** Sends the commit index to the followers that lack it; returns false if none does. */
+  /** Sends the commit index to the followers that lack it; returns false if all have it. */
   private boolean sendCommitIndex() {
     var group = currentMember.get();
     return group != null && group.sendCommitIndex();

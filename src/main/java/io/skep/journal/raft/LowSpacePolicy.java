@@ -18,7 +18,7 @@ final class LowSpacePolicy {
   /** Enough to stop and remove a thousand tasks. */
   private static final long CLEANUP_ALLOWANCE_BYTES = 1 << 20;
 
-  /** Starts of the Raft member. Several, because another process may take the freed space. */
+  /** Attempts to start the Raft member; several, as another process may take the freed space. */
   private static final int MAX_STARTS = 3;
 
   /**

@@ -15,7 +15,7 @@ final class ComposeNetwork {
    */
   private static final Pattern DEFAULT_POOL_SUBNET = Pattern.compile("10\\.0\\.\\d+\\.0/24");
 
-  /** An IPAM option that managers set automatically, so it is not reported as lost. */
+  /** An IPAM option that managers set automatically, so its omission is not reported. */
   private static final String IPAM_SERIAL_OPTION = "com.docker.network.ipam.serial";
 
   private ComposeNetwork() {}

@@ -2,10 +2,7 @@ package io.skep.model.socket;
 
 import java.util.Optional;
 
-/**
- * The operations that Docker Compose may attempt on a Skep stack. Skep refuses them, and suggests
- * the commands to use instead.
- */
+/** What Docker Compose may attempt on a Skep stack. Skep refuses, and suggests other commands. */
 public enum ComposeChange {
   CREATE(
       "To apply its files, run 'skep deploy %1$s'. For a one-off command, use 'docker compose run --no-deps' or 'skep run'"),

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service label that makes each slot keep its anonymous volumes, including those that the image
- * declares, from one task to the next. Its value is {@code keep}, {@code discard}, or a list of
- * existing volumes for the slots to adopt, which implies {@code keep}.
+ * The service label that makes each slot (replica) keep its anonymous volumes, including those that
+ * the image declares, from one task to the next. Its value is {@code keep}, {@code discard}, or a
+ * list of existing volumes for the slots to adopt, which implies {@code keep}.
  */
 public final class AnonymousVolumes {
   public static final String LABEL = "io.skep.volumes.anonymous";

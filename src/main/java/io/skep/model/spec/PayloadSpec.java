@@ -20,7 +20,7 @@ public record PayloadSpec(
     @JsonInclude @Nullable Map<String, String> labels,
     @Nullable LogDriver driver,
     @Nullable LogDriver templating) {
-  /** The label on a later version created by a deployment; its value is the original's name. */
+  /** Label of a later version of a secret or config, made by a deployment: the original's name. */
   public static final String VERSION_OF_LABEL = "io.skep.version-of";
 
   public PayloadSpec {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The service label that marks the slots whose tasks {@code skep rebalance} moves to other nodes.
- * Its value is a spec revision and the slots, as in {@code 7:,1,4,}.
+ * The service label that marks the slots (replicas) whose tasks {@code skep rebalance} moves to
+ * other nodes. Its value is a revision of the service's spec and the slots: {@code 7:,1,4,}.
  */
 public final class RebalanceLabel {
   public static final String LABEL = "io.skep.rebalance";
@@ -16,7 +16,7 @@ public final class RebalanceLabel {
 
   private RebalanceLabel() {}
 
-  /** Sets the label, so that these slots' tasks from before the revision are moved. */
+  /** Sets the label, so that the tasks of these slots that are older than the revision move. */
   public static ServiceSpec set(ServiceSpec spec, long revision, List<Long> slots) {
     return spec.withLabel(
         LABEL,

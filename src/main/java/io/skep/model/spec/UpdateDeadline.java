@@ -10,8 +10,7 @@ import java.util.Optional;
  * io.skep.update.deadline}. Without the label there is no limit, as in Swarm.
  */
 public final class UpdateDeadline {
-  /** The label; its value is a duration in Go's format, such as {@code 90s}. */
-  public static final String LABEL = "io.skep.update.deadline";
+  public static final String LABEL = "io.skep.update.deadline"; // a Go duration, such as 90s
 
   private UpdateDeadline() {}
 

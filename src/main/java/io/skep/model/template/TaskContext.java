@@ -3,7 +3,7 @@ package io.skep.model.template;
 import io.skep.model.Immutable;
 import java.util.Map;
 
-/** The values that the templates of a task can refer to. */
+/** The values that the Go templates in a task's spec can refer to. */
 public record TaskContext(
     String serviceId,
     String serviceName,

@@ -40,15 +40,13 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
     return copy.state().isLost() || data.view().node(data.currentNode(copy.host())).isEmpty();
   }
 
-  /**
-   * Returns why the copy must stay, if it must. Surveys are fresh reports from responding nodes.
-   */
+  /** Returns why the copy must stay, if it must. A survey is a node's fresh report on volumes. */
   public Optional<String> reasonToKeep(Map<NodeId, VolumeSurvey> surveys) {
     NodeId node = data.currentNode(copy.host());
     for (SlotUse user : copy.users()) {
       VolumeRecord current =
           data.currentCopy(copy, user).filter(it -> !it.equals(copy)).orElse(null);
-      // Also keep a copy that a removed service left behind, because a redeploy may need it.
+      // Also keep a copy that a removed service's slot LEFT behind: a redeploy may need it.
       if (data.hasUnresolvedLoss(user)
           || (user.loss() == SlotUse.Loss.LEFT
               && copy.state() == CopyState.FILLED
@@ -65,7 +63,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
                     : "%s does not show files in volume %s"
                         .formatted(current.host().hostname(), current.name())));
       }
-      if (copy.original().isEmpty() // Not renamed, so that a task on this node would mount it.
+      if (copy.original().isEmpty() // No move renamed it, so a task here would mount it.
           && data.runnableTasks(copy, user).anyMatch(task -> node.equals(task.nodeId()))) {
         return Optional.of(user.slotName() + " has a task on that node");
       }
@@ -78,6 +76,7 @@ public record CopyRemoval(LocalData data, VolumeRecord copy) {
         .filter(_ -> !isUnreachable() && !surveys.containsKey(node));
   }
 
+  /** Whether a survey shows files in the copy. An obstacle is a problem that the node reports. */
   private boolean isConfirmed(VolumeRecord current, Map<NodeId, VolumeSurvey> surveys) {
     return !current.state().isLost()
         && Optional.ofNullable(surveys.get(data.currentNode(current.host())))

@@ -10,14 +10,14 @@ import io.skep.state.Versioned;
 import java.util.Optional;
 
 /**
- * Why a one-off task ({@code skep run}) must stop although its client is still connected.
- *
- * @param cause the log index of the event that stops the task
+ * Why a one-off task ({@code skep run}) must stop although its client is still connected. The cause
+ * is the log index of the event that stops the task.
  */
 public record Interruption(String why, long cause) {
   /** Returns the interruption of a task; empty if the task may keep running. */
   public static Optional<Interruption> of(SwarmView view, Versioned<Task> versioned) {
     Task task = versioned.value();
+    // A one-off task's service ID is that of its service plus a suffix.
     ServiceId owner = OneOffNames.realServiceId(task.serviceId());
     if (view.service(owner).isEmpty()) {
       long removal = view.removalIndex("service", owner.value()).orElse(versioned.createdIndex());

@@ -39,6 +39,7 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
       return Optional.of(Volumes.notFoundMessage(view, mount));
     }
     AccessMode mode = volumes.get(id).orElseThrow().mode();
+    // Find a live task whose use of the volume, by the access mode, excludes this task.
     return volumes.usersOf(id).stream()
         .sorted()
         .map(task -> view.task(task).orElseThrow().value())

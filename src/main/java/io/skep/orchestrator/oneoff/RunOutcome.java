@@ -32,7 +32,7 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
         Interruption.of(view, versioned)
             .map(Interruption::why)
             .orElse("its node has left, or its manager was cut off");
-    if (task.nodeId() == null) {
+    if (task.nodeId() == null) { // pending, unless it was stopped or no node fits it
       return task.isRunnable() && task.status().err() == null
           ? Optional.empty()
           : Optional.of(new RunOutcome(null, task.isRunnable() ? task.status().err() : why));

@@ -25,6 +25,5 @@ public interface EngineImageApi {
   /** Opens a raw connection, on which the caller writes its own HTTP request. */
   SocketChannel connect() throws IOException;
 
-  /** Prefixes a path with the API version. */
   String withVersionPrefix(String path);
 }

@@ -30,7 +30,6 @@ final class ReferenceRepair {
     this.ids = ids;
   }
 
-  /** Returns the networks that must be created for the specs processed so far. */
   List<NewNetwork> networks() {
     return List.copyOf(networks.values());
   }
