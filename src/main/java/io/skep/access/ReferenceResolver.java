@@ -25,7 +25,7 @@ public interface ReferenceResolver {
    * Returns the retained anonymous volumes that the spec would inherit from an earlier service of
    * the same name, if the client has no rights to that service.
    */
-  default List<String> othersVolumesInherited(ServiceSpec spec) {
+  default List<String> foreignInheritedVolumes(ServiceSpec spec) {
     return List.of();
   }
 }

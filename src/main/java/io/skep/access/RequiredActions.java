@@ -58,7 +58,7 @@ public final class RequiredActions {
             || !AnonymousVolumes.areRetained(old.labels())
             || !old.label(StackSpec.NAMESPACE).equals(spec.label(StackSpec.NAMESPACE)))) {
       references
-          .othersVolumesInherited(spec)
+          .foreignInheritedVolumes(spec)
           .forEach(name -> actions.add(use(Kind.VOLUME, Map.of("name", name))));
     }
     for (ClusterMount mount : ClusterMount.of(task)) {

@@ -26,7 +26,7 @@ final class VolumeCapacity {
                   all.get(each)
                       .orElseThrow()
                       .mode()
-                      .allowsTogether(mount.writes(), mount.writes()))) {
+                      .allowsSharing(mount.writes(), mount.writes()))) {
         long needed =
             mounts.stream().filter(other -> other.source().equals(mount.source())).count();
         max =

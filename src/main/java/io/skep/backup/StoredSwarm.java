@@ -76,8 +76,8 @@ public record StoredSwarm(Path swarmDir, SwarmState state, NodeKeys keys) implem
   }
 
   @Override
-  public NodeKeys createKeys(Path restored, SecureRandom random) throws IOException {
-    return keys.forRestored(restored, random);
+  public NodeKeys createKeys(Path restoredDir, SecureRandom random) throws IOException {
+    return keys.forRestored(restoredDir, random);
   }
 
   @Override

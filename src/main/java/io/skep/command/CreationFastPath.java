@@ -49,22 +49,23 @@ public final class CreationFastPath {
   }
 
   /** Executes the command if it creates a service; returns false if the router must handle it. */
-  boolean tryCreate(SwarmView view, EntityRouter.RoutedCommand route) {
-    if (!(route.command() instanceof ServiceCommand command)
-        || route.answer().isDone()
-        || view.service(new ServiceId(route.id())).isPresent()
-        || !(new ServiceDecider(route.id()).decide(null, command) // null: no state yet
+  boolean tryCreate(SwarmView view, EntityRouter.RoutedCommand routed) {
+    if (!(routed.command() instanceof ServiceCommand command)
+        || routed.answer().isDone()
+        || view.service(new ServiceId(routed.id())).isPresent()
+        || !(new ServiceDecider(routed.id()).decide(null, command) // null: no state yet
             instanceof Decision.Accepted<ServiceEvent> accepted)
         || accepted.events().isEmpty()) {
       return false;
     }
-    String key = route.kind().persistenceId(route.id());
+    String persistenceId = routed.kind().persistenceId(routed.id());
     List<?> events =
-        accepted.events().stream().map(event -> new Recorded<>(route.meta(), event)).toList();
+        accepted.events().stream().map(event -> new Recorded<>(routed.meta(), event)).toList();
     Optional<CompletionStage<?>> write =
-        journal.writeFirstEvents(key, events, () -> !entitiesWithActor.contains(key));
+        journal.writeFirstEvents(
+            persistenceId, events, () -> !entitiesWithActor.contains(persistenceId));
     write.ifPresent(
-        stage -> stage.whenComplete((done, failure) -> route.answer().complete(outcome(failure))));
+        stage -> stage.whenComplete((done, failure) -> routed.answer().complete(outcome(failure))));
     return write.isPresent();
   }
 

@@ -84,7 +84,7 @@ final class Containers {
         Omitted.nullIfEmpty(
             service.get("ulimits").entries().stream().map(Containers::ulimit).toList()),
         // a stack file ignores this key
-        project.honoursElseWarns(oomScore) ? oomScore.number(-1000, 1000) : 0);
+        project.appliesElseWarn(oomScore) ? oomScore.number(-1000, 1000) : 0);
   }
 
   /** Adds {@code sha256:} to a bare image ID, which an engine accepts but a spec does not. */

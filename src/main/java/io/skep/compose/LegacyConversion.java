@@ -39,7 +39,7 @@ final class LegacyConversion {
     legacy
         .model()
         .get("services")
-        .forEachUnread((key, known) -> UnsupportedKeys.report(legacy, key, known));
+        .forEachUnread((key, siblingKeys) -> UnsupportedKeys.report(legacy, key, siblingKeys));
     List<StackService> all = new ArrayList<>(services);
     for (int i = 0; i < all.size(); i++) {
       Value service = declared.get(i);

@@ -36,7 +36,7 @@ final class Mounts {
     // Some secrets and configs become mounts too.
     SecretsAndConfigs.mountsOf(project, service).forEach(mount -> add(mounts, mount, service));
     warnOfAnonymous(service);
-    if (project.honoursElseWarns(service.get("tmpfs"))) { // "docker stack deploy" ignores it
+    if (project.appliesElseWarn(service.get("tmpfs"))) { // "docker stack deploy" ignores it
       service.get("tmpfs").items().forEach(item -> addUnlessMounted(mounts, tmpfs(item), item));
     }
     Value size = service.get("shm_size");

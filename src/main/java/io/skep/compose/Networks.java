@@ -43,7 +43,7 @@ final class Networks {
       mode.refuse("--read-as compose; otherwise the service would join the stack's networks");
     } else if (!mode.isBlank() && !mode.text().equals("host")) {
       mode.ignore("the service joins the networks of the stack; --read-as compose honours it");
-    } else if (project.honoursElseWarns(mode)) { // "host", unless this is a stack file
+    } else if (project.appliesElseWarn(mode)) { // "host", unless this is a stack file
       requireNoNetworks(service, mode);
       return List.of(new NetworkAttachment("host", null, null));
     }

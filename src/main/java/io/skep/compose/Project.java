@@ -111,7 +111,7 @@ record Project(String stack, Value model, FileFormat format, DeployedStack deplo
   }
 
   /** Whether the key is set and applies. A stack file ignores it with a warning, as Docker does. */
-  boolean honoursElseWarns(Value value) {
+  boolean appliesElseWarn(Value value) {
     if (format == FileFormat.STACK && !value.isBlank()) {
       value.ignore("docker stack deploy does the same; --read-as compose honours it");
     }

@@ -31,7 +31,7 @@ final class Restarts {
           looksLikeServer(service) || dependencies.isAwaitedToBeHealthy(service), restart);
     }
     return switch (restart.text()) {
-      case "", "no" -> mustComplete || project.honoursElseWarns(restart) ? NEVER : null;
+      case "", "no" -> mustComplete || project.appliesElseWarn(restart) ? NEVER : null;
       case "always", "unless-stopped" -> {
         if (mustComplete) {
           restart.ignore("another service waits for this one to complete");

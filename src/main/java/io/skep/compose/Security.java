@@ -39,7 +39,7 @@ final class Security {
   static Privileges privileges(
       Project project, Value service, ContainerOptionLabels containerOptions) {
     List<String> options = new ArrayList<>();
-    if (project.honoursElseWarns(service.get("security_opt"))) { // not in a stack file
+    if (project.appliesElseWarn(service.get("security_opt"))) { // not in a stack file
       for (Value item : service.get("security_opt").items()) {
         String option = item.text().replaceFirst("[=:]", ":");
         if (SUPPORTED.matcher(option).matches()) {

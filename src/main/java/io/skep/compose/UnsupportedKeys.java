@@ -46,7 +46,7 @@ final class UnsupportedKeys {
   private static final String UNRESOLVED = "docker compose config resolves it";
 
   /** Remedies for keys that the output of a current {@code docker compose config} never has. */
-  private static final Map<String, String> NOT_PRINTED =
+  private static final Map<String, String> REMEDIES =
       Map.of(
           "env_file",
           UNRESOLVED,
@@ -66,7 +66,7 @@ final class UnsupportedKeys {
         HARMLESS_IN_STACKS.containsKey(key)
             || IGNORED_IN_STACKS.contains(key)
             || REFUSED_IN_STACKS.contains(key);
-    if (difference == null && !isComposeOnly && !NOT_PRINTED.containsKey(key)) {
+    if (difference == null && !isComposeOnly && !REMEDIES.containsKey(key)) {
       value.refuse(
           "unknown key", Spelling.suggest(key, knownKeys).orElse("a key that Skep supports"));
     } else if (value.isBlank()) {
@@ -74,7 +74,7 @@ final class UnsupportedKeys {
     } else if (isComposeOnly) {
       reportInStack(value);
     } else if (difference == null) {
-      value.refuse("no " + key + "; " + NOT_PRINTED.get(key));
+      value.refuse("no " + key + "; " + REMEDIES.get(key));
     } else if (!project.isCompose() && WARNED_IN_STACKS.contains(difference)) {
       value.ignore(difference.text());
     } else {

@@ -76,7 +76,7 @@ final class JournalCommand {
                 kind("--from", from),
                 target,
                 options.settings(),
-                UnlockKeyPrompt.on(err),
+                UnlockKeyPrompt.printingTo(err),
                 (step, events, total) -> progress.showEvents(step.toString(), events, total));
       } catch (CopyFailedException | EventUnreadableException e) {
         throw new StartupException(e.getMessage() + "; the swarm keeps its journal", e);

@@ -121,7 +121,7 @@ final class KeyspaceCommand {
 
     private String key() throws IOException {
       return keyFile == null
-          ? UnlockKeyPrompt.on(common.spec.commandLine().getErr(), "the backup's key").get()
+          ? UnlockKeyPrompt.printingTo(common.spec.commandLine().getErr(), "the backup's key").get()
           : String.join(" ", AgeKeys.secretKeys(keyFile));
     }
   }
@@ -136,7 +136,8 @@ final class KeyspaceCommand {
   private int run(Work work) {
     PrintWriter err = spec.commandLine().getErr();
     try (KeyspaceRepair keyspace =
-        new KeyspaceRepair(options.dataDir(), options.settings(), UnlockKeyPrompt.on(err))) {
+        new KeyspaceRepair(
+            options.dataDir(), options.settings(), UnlockKeyPrompt.printingTo(err))) {
       if (!options.json()) {
         err.println("reading the whole keyspace, which takes minutes for a long log");
         err.flush();

@@ -60,7 +60,7 @@ final class NoContextsMarker {
     lastDefaults = current;
     for (Path file : files) {
       try {
-        if (Default.DOCKER_CONTEXT.isNewIn(current)) {
+        if (Default.DOCKER_CONTEXT.isAdoptedIn(current)) {
           Files.deleteIfExists(file);
         } else {
           Files.write(file, new byte[0]);

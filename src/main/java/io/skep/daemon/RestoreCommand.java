@@ -206,8 +206,9 @@ final class RestoreCommand implements Callable<Integer> {
     boolean isDirectory = backup == null && export == null;
     if (keyFile == null) {
       return isDirectory
-          ? UnlockKeyPrompt.on(err)
-          : UnlockKeyPrompt.on(err, backup == null ? "the archive's key" : "the backup's key");
+          ? UnlockKeyPrompt.printingTo(err)
+          : UnlockKeyPrompt.printingTo(
+              err, backup == null ? "the archive's key" : "the backup's key");
     }
     try {
       String keys =

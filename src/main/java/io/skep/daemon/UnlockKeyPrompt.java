@@ -13,13 +13,13 @@ final class UnlockKeyPrompt {
   private UnlockKeyPrompt() {}
 
   /** Returns a prompt that reads a line from standard input, without echo on a terminal. */
-  static Supplier<String> on(PrintWriter err) {
-    return on(err, "unlock key");
+  static Supplier<String> printingTo(PrintWriter err) {
+    return printingTo(err, "unlock key");
   }
 
-  static Supplier<String> on(PrintWriter err, String name) {
+  static Supplier<String> printingTo(PrintWriter err, String keyName) {
     return () -> {
-      err.print("Enter " + name + ": ");
+      err.print("Enter " + keyName + ": ");
       err.flush();
       return Optional.ofNullable(System.console())
           .filter(Console::isTerminal)

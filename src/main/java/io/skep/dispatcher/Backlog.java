@@ -27,7 +27,9 @@ final class Backlog implements ViewListener {
   /** Events, and the swarm's state after the last of them. */
   record Batch(SwarmView view, List<LoggedEvent> events) {}
 
-  /** {@code wakeUp} runs when there are events to take, and then not again until {@link #take}. */
+  /**
+   * {@code wakeUp} runs when there are events to take, and then not again until {@link #takeAll}.
+   */
   Backlog(Runnable wakeUp) {
     this.wakeUp = wakeUp;
   }
@@ -53,7 +55,7 @@ final class Backlog implements ViewListener {
     return event.kind() == EntityKind.SERVICE && view.tasksOf(new ServiceId(event.id())).isEmpty();
   }
 
-  synchronized Optional<Batch> take() {
+  synchronized Optional<Batch> takeAll() {
     Optional<Batch> all = Optional.ofNullable(view).map(last -> new Batch(last, events));
     events = new ArrayList<>();
     view = null;

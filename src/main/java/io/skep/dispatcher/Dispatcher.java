@@ -402,7 +402,7 @@ public final class Dispatcher extends AbstractBehavior<DispatcherMessage> {
   }
 
   private Behavior<DispatcherMessage> processBacklog() {
-    backlog.take().ifPresent(this::processBacklog);
+    backlog.takeAll().ifPresent(this::processBacklog);
     return this;
   }
 

@@ -122,7 +122,7 @@ final class FailureDetector {
     this.recentFailures = new FlapHistory(settings);
     this.downLimiter =
         new NodeDownLimiter(
-            settings.quiet() == null ? settings.slowInterval() : Duration.ZERO, now);
+            settings.gossipTimeout() == null ? settings.slowInterval() : Duration.ZERO, now);
     this.lastCheckAt = now;
     this.lastRegisteredAt = now;
   }
@@ -313,7 +313,7 @@ final class FailureDetector {
    * swarm not all nodes are probed, so a missing probe answer does not count there.
    */
   private boolean seemsGone(NodeId node, Watched state, LifeSigns signs, long now) {
-    if (settings.quiet() != null) {
+    if (settings.gossipTimeout() != null) {
       return false;
     }
     boolean unreachable = signs.unreachable().contains(node);
@@ -353,7 +353,7 @@ final class FailureDetector {
   /** Checks a node whose daemon is gone. It fails sooner if its host stops answering as well. */
   private @Nullable Transition checkAway(
       NodeId node, Watched state, Absence absence, LifeSigns signs, long now, Duration period) {
-    Duration quiet = settings.quiet();
+    Duration quiet = settings.gossipTimeout();
     long grace = settings.restartGrace().toNanos();
     if (quiet == null && period.compareTo(DEFAULT_PERIOD) > 0) {
       grace = Math.max(grace, downTimeout(period));
@@ -400,11 +400,11 @@ final class FailureDetector {
   private @Nullable String downReason(
       Watched state, long now, boolean unreachable, Duration period) {
     long silentNanos = now - state.heardAt;
-    Duration quiet = settings.quiet();
+    Duration quiet = settings.gossipTimeout();
     if (quiet != null && unreachable) {
       Duration allowed =
           state.unregistered
-              ? pace.scale(settings.takeover())
+              ? pace.scale(settings.takeoverTimeout())
               : quiet.plusNanos(extraIntervalNanos());
       if (silentNanos >= allowed.toNanos()) {
         return "unreachable by gossip and silent for " + seconds(silentNanos);

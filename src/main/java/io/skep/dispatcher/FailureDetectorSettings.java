@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param silenceTimeout how long a node whose host cannot be reached may send nothing before its
  *     tasks are removed from load balancers and DNS
  * @param slowInterval while most nodes are silent, only one batch is marked as down per interval
- * @param quiet if set, a node that gossip cannot reach is down after this much silence
- * @param takeover replaces that timeout until the node has registered with a new leader
+ * @param gossipTimeout if set, a node that gossip cannot reach is down after this much silence
+ * @param takeoverTimeout replaces that timeout until the node has registered with a new leader
  * @param flapWindow how long failures of a node are remembered
  * @param initialHold how long a node must stay up before it is ready again after its second failure
  *     in the window; doubles with each further failure, up to {@code maxHold}
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record FailureDetectorSettings(
     Duration silenceTimeout,
     Duration slowInterval,
-    @Nullable Duration quiet,
-    Duration takeover,
+    @Nullable Duration gossipTimeout,
+    Duration takeoverTimeout,
     Duration flapWindow,
     Duration initialHold,
     Duration maxHold,
@@ -38,12 +38,12 @@ public record FailureDetectorSettings(
         Duration.ofSeconds(60));
   }
 
-  FailureDetectorSettings withQuiet(Duration time) {
+  FailureDetectorSettings withGossipTimeout(Duration time) {
     return new FailureDetectorSettings(
         silenceTimeout,
         slowInterval,
         time,
-        takeover,
+        takeoverTimeout,
         flapWindow,
         initialHold,
         maxHold,

@@ -77,7 +77,7 @@ final class SecretDriverCalls {
         }
       }
     }
-    List<String> objects = calls.stream().map(call -> call.secret().persistenceId()).toList();
-    return dependencies.withPayloads(payloads, new DriverSupply(objects, null));
+    List<String> suppliedIds = calls.stream().map(call -> call.secret().persistenceId()).toList();
+    return dependencies.withPayloads(payloads, new DriverSupply(suppliedIds, null));
   }
 }

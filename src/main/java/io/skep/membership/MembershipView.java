@@ -25,7 +25,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
     for (Member member : members.values()) {
       if (isActive(member)) {
         Liveness liveness = isReachable(member) ? Liveness.REACHABLE : Liveness.UNREACHABLE;
-        String node = node(member);
+        String node = nodeIdOf(member);
         if (!node.isEmpty()) {
           nodes.merge(new NodeId(node), liveness, (a, b) -> a == Liveness.REACHABLE ? a : b);
         }
@@ -66,14 +66,14 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
 
   private boolean isSuccessor(Member old, Member other) {
     return !other.address().equals(old.address())
-        && node(other).equals(node(old))
+        && nodeIdOf(other).equals(nodeIdOf(old))
         && isActive(other)
         && isReachable(other);
   }
 
   List<Address> memberAddresses(NodeId node) {
     return members.values().stream()
-        .filter(each -> node(each).equals(node.value()))
+        .filter(each -> nodeIdOf(each).equals(node.value()))
         .map(Member::address)
         .toList();
   }
@@ -90,7 +90,7 @@ record MembershipView(Map<UniqueAddress, Member> members, Set<UniqueAddress> unr
         && !status.equals(MemberStatus.removed());
   }
 
-  private static String node(Member member) {
+  private static String nodeIdOf(Member member) {
     return member.getRoles().stream()
         .map(GossipSystem::node)
         .filter(id -> !id.isEmpty())

@@ -28,10 +28,10 @@ public final class RolloutDetector {
     String id = task.path("ServiceID").asText();
     JsonNode service = services.get(id);
     if (service != null && rollouts.get(id) != Rollout.UPDATING && isOutdated(task, service)) {
-      boolean isPrevious = hasSpec(task, service.path("PreviousSpec"));
+      boolean hasPreviousSpec = hasSpec(task, service.path("PreviousSpec"));
       rollouts.merge(
           id,
-          isPrevious ? Rollout.PAUSED : Rollout.STUCK, // STUCK: a rollback cannot help
+          hasPreviousSpec ? Rollout.PAUSED : Rollout.STUCK, // STUCK: a rollback cannot help
           (one, other) -> one == other ? one : Rollout.STUCK);
     }
   }

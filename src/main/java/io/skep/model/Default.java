@@ -111,7 +111,7 @@ public enum Default {
   }
 
   /** Whether the release with this format number has the new behaviour. */
-  public boolean isNewIn(int defaultsFormat) {
+  public boolean isAdoptedIn(int defaultsFormat) {
     return defaultsFormat >= format;
   }
 
@@ -124,12 +124,12 @@ public enum Default {
   }
 
   public String behaviourIn(int defaultsFormat) {
-    return isNewIn(defaultsFormat) ? newBehaviour : oldBehaviour;
+    return isAdoptedIn(defaultsFormat) ? newBehaviour : oldBehaviour;
   }
 
   public static List<Default> changedBetween(int defaultsFormat, int otherFormat) {
     return Stream.of(values())
-        .filter(each -> each.isNewIn(defaultsFormat) != each.isNewIn(otherFormat))
+        .filter(each -> each.isAdoptedIn(defaultsFormat) != each.isAdoptedIn(otherFormat))
         .toList();
   }
 }

@@ -17,9 +17,9 @@ public record LeftData(String volume, NodeId node, String hostname, String why, 
    * Returns the warning for users. If every volume has an older copy on the new node, the text does
    * not claim that data is missing, because that copy may be the one that users want.
    */
-  public static String describe(List<LeftData> volumes) {
-    boolean allHaveOlderCopy = volumes.stream().allMatch(LeftData::olderCopy);
-    return volumes.stream()
+  public static String describe(List<LeftData> leftBehind) {
+    boolean allHaveOlderCopy = leftBehind.stream().allMatch(LeftData::olderCopy);
+    return leftBehind.stream()
         .map(
             each ->
                 "volume %s %s on %s (%s)"

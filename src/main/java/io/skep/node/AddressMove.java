@@ -21,19 +21,19 @@ public record AddressMove(@Nullable NewAddress advertised, @Nullable NewAddress 
     return new AddressMove(resolve("advertise", advertised), resolve("data path", dataPath));
   }
 
-  private static @Nullable NewAddress resolve(String use, @Nullable String text)
+  private static @Nullable NewAddress resolve(String purpose, @Nullable String text)
       throws AdvertiseAddress.InvalidAddressException {
     if (text == null) {
       return null;
     }
     try {
-      var any = new AdvertiseAddress.HostPort("0.0.0.0", AdvertiseAddress.DEFAULT_PORT);
-      String address = AdvertiseAddress.choose(text, null, any).host();
+      var wildcard = new AdvertiseAddress.HostPort("0.0.0.0", AdvertiseAddress.DEFAULT_PORT);
+      String address = AdvertiseAddress.choose(text, null, wildcard).host();
       return new NewAddress(address, AdvertiseAddress.sourceOf(text));
     } catch (AdvertiseAddress.InvalidAddressException e) {
       throw new AdvertiseAddress.InvalidAddressException(
           "%s address: %s (expected: a non-zero IP address, or a network interface that has one)"
-              .formatted(use, text));
+              .formatted(purpose, text));
     }
   }
 

@@ -42,7 +42,7 @@ public record ListenPorts(String bindHost, int raft, int gossip) {
   }
 
   /** Throws if another program uses the control port, on which only managers listen. */
-  public static void requireControlPort(SwarmState state) throws IOException {
+  public static void requireFreeControlPort(SwarmState state) throws IOException {
     try {
       firstFreePort(state.bindHost(), state.listenPort(), IntStream.empty().iterator());
     } catch (IOException e) {

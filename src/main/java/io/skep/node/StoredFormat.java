@@ -22,22 +22,22 @@ public final class StoredFormat implements ViewListener {
   private static final Logger LOG = LoggerFactory.getLogger(StoredFormat.class);
 
   private final Path file;
-  private int stored = Release.V0_1.format(); // applies if there is no file
+  private int storedVersion = Release.V0_1.format(); // applies if there is no file
 
   /** Throws {@link StartupException} if this release cannot read the swarm in this directory. */
   public StoredFormat(Path swarmDir) {
     this.file = swarmDir.resolve("format");
     try {
       if (Files.exists(file)) {
-        stored = Integer.parseInt(Files.readString(file).strip());
+        storedVersion = Integer.parseInt(Files.readString(file).strip());
       }
     } catch (NumberFormatException | CharacterCodingException e) {
-      stored = 0;
+      storedVersion = 0;
       LOG.warn("{} is damaged; it is written again from the swarm's events", file);
     } catch (IOException e) {
       throw new StartupException(file + ": " + e, e);
     }
-    requireReadable(swarmDir, stored);
+    requireReadable(swarmDir, storedVersion);
   }
 
   public static void requireReadable(Path dataDir, int format) {
@@ -50,11 +50,11 @@ public final class StoredFormat implements ViewListener {
 
   @Override
   public synchronized void changed(SwarmView view, List<LoggedEvent> events) {
-    if (view.storageFormat() > stored) {
-      stored = view.storageFormat();
+    if (view.storageFormat() > storedVersion) {
+      storedVersion = view.storageFormat();
       try {
         AtomicFile.replace(
-            file, (stored + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
+            file, (storedVersion + "\n").getBytes(StandardCharsets.UTF_8), AtomicFile.PRIVATE);
       } catch (IOException e) {
         LOG.warn("could not write {}; the next start tries again", file, e);
       }

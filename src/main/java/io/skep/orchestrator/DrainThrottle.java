@@ -67,7 +67,7 @@ final class DrainThrottle {
                     .filter(
                         mode ->
                             mode.attachesToOneNode()
-                                || !mode.allowsTogether(task.writesTo(each.id()), true))
+                                || !mode.allowsSharing(task.writesTo(each.id()), true))
                     .isPresent());
   }
 

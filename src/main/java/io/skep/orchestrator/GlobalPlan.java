@@ -17,11 +17,11 @@ final class GlobalPlan {
   private final ServiceContext service;
   private final RestartSupervisor restartSupervisor;
   private final RollingUpdate rollingUpdate;
-  private final BlockedNodes sickNodes;
+  private final BlockedNodes blockedNodes;
 
   GlobalPlan(ServiceContext service) {
     this.service = service;
-    this.sickNodes = new BlockedNodes(service.view());
+    this.blockedNodes = new BlockedNodes(service.view());
     this.restartSupervisor = new RestartSupervisor(service);
     this.rollingUpdate = new RollingUpdate(service, restartSupervisor);
   }
@@ -78,7 +78,8 @@ final class GlobalPlan {
    * as paused, because an update would stop its task and could not start another.
    */
   private boolean acceptsTasks(Node node) {
-    return node.isActive() && sickNodes.blockingCondition(node, service.service().spec()).isEmpty();
+    return node.isActive()
+        && blockedNodes.blockingCondition(node, service.service().spec()).isEmpty();
   }
 
   /** Whether existing tasks may stay on the node, as they may on paused and draining nodes. */

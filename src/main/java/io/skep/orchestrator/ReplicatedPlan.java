@@ -28,10 +28,11 @@ final class ReplicatedPlan {
     List<SlotTasks> occupied = new ArrayList<>();
     List<SlotTasks> vacant = new ArrayList<>();
     List<Handover> handovers = new ArrayList<>();
-    for (SlotTasks current :
+    for (SlotTasks withReplacements :
         canaries.extractCanaries(SlotTasks.byNumber(service.view(), service.id()))) {
-      handovers.addAll(Handover.findIn(service, current));
-      SlotTasks slot = Handover.withoutReplacements(service, current); // hides a drain's new tasks
+      handovers.addAll(Handover.findIn(service, withReplacements));
+      SlotTasks slot =
+          Handover.withoutReplacements(service, withReplacements); // hides a drain's new tasks
       (rollingUpdate.needsNoNewTask(slot) ? occupied : vacant).add(slot);
     }
     long replicas = service.service().spec().replicas().orElse(1L);
@@ -40,11 +41,11 @@ final class ReplicatedPlan {
         Math.min(replicas, existingSlots + service.allowedNewSlots(replicas - existingSlots));
     // Keep at most desiredSlots occupied slots, fill up with new tasks, and remove all other slots.
     SlotChoice choice = SlotChoice.of(service.view(), service.service());
-    List<SlotTasks> kept = choice.selectToKeep(occupied, desiredSlots);
-    Set<Long> keptNumbers = new HashSet<>();
-    kept.forEach(slot -> keptNumbers.add(slot.slot().number()));
+    List<SlotTasks> retained = choice.selectToKeep(occupied, desiredSlots);
+    Set<Long> retainedNumbers = new HashSet<>();
+    retained.forEach(slot -> retainedNumbers.add(slot.slot().number()));
     occupied.stream()
-        .filter(slot -> !keptNumbers.contains(slot.slot().number()))
+        .filter(slot -> !retainedNumbers.contains(slot.slot().number()))
         .forEach(this::remove);
     List<Long> stopped =
         vacant.stream()
@@ -52,36 +53,36 @@ final class ReplicatedPlan {
             .filter(rollingUpdate::awaitsStart)
             .map(slot -> slot.slot().number())
             .toList();
-    Set<Long> added = choice.selectToFill(keptNumbers, stopped, desiredSlots);
+    Set<Long> added = choice.selectToFill(retainedNumbers, stopped, desiredSlots);
     added.forEach(number -> service.createAndStart(number, null, service.desiredStateIndex()));
     List<SlotTasks> refilled =
         vacant.stream().filter(slot -> added.contains(slot.slot().number())).toList();
     vacant.stream().filter(slot -> !added.contains(slot.slot().number())).forEach(this::remove);
-    kept.forEach(slot -> restartSupervisor.reconcile(slot, rollingUpdate.isStartFirst()));
+    retained.forEach(slot -> restartSupervisor.reconcile(slot, rollingUpdate.isStartFirst()));
     handovers.stream()
-        .filter(each -> !keptNumbers.contains(each.old().task().slot()))
+        .filter(each -> !retainedNumbers.contains(each.old().task().slot()))
         .forEach(
             each ->
                 service
                     .plan()
                     .setDesired(each.replacement(), TaskState.REMOVE, service.desiredStateIndex()));
-    ReplicatedDrain drain = new ReplicatedDrain(service, kept, handovers);
+    ReplicatedDrain drain = new ReplicatedDrain(service, retained, handovers);
     if (canaries.awaitsPromotion()) {
-      rollingUpdate.stopSurplus(kept); // no update yet; only stops a slot's redundant tasks
+      rollingUpdate.stopSurplus(retained); // no update yet; only stops a slot's redundant tasks
     } else {
-      rollingUpdate.plan(kept, refilled, drain.updateLoad());
+      rollingUpdate.plan(retained, refilled, drain.updateLoad());
     }
     boolean isDraining = drain.isInProgress();
     if (isDraining) {
       drain.plan();
     }
     if (canaries.awaitsPromotion()) {
-      canaries.plan(kept, added);
+      canaries.plan(retained, added);
     }
     if (isDraining || canaries.awaitsPromotion()) {
       return List.of();
     }
-    return kept;
+    return retained;
   }
 
   private void remove(SlotTasks slot) {

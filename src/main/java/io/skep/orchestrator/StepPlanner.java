@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 class StepPlanner {
   private final ServiceId id;
-  private final Supplier<TaskId> ids;
+  private final Supplier<TaskId> newTaskIds;
   private final Limits limits;
   private @Nullable IncrementalPlanner incremental;
 
-  StepPlanner(ServiceId id, Supplier<TaskId> ids, Limits limits) {
+  StepPlanner(ServiceId id, Supplier<TaskId> newTaskIds, Limits limits) {
     this.id = id;
-    this.ids = ids;
+    this.newTaskIds = newTaskIds;
     this.limits = limits;
   }
 
@@ -33,7 +33,7 @@ class StepPlanner {
   Plan plan(SwarmView view, Instant now) {
     ServiceContext service =
         new ServiceContext(
-            view, id, view.service(id).orElseThrow(), now, ids, limits, new Plan.Builder());
+            view, id, view.service(id).orElseThrow(), now, newTaskIds, limits, new Plan.Builder());
     if (incremental == null || !incremental.planNextStep(service)) {
       incremental = ServicePlanner.planAllSlots(service).get();
     }

@@ -31,9 +31,9 @@ final class UpdateParallelism {
     long unplaced = 0;
     long fewerRunning = 0; // slots running before the update, minus those running now
     for (SlotTasks slot : slots) {
-      List<SlotTask> created = tasksOfUpdate.apply(slot);
-      fewerRunning += (ranBefore(slot, created) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
-      for (SlotTask task : created) {
+      List<SlotTask> updateTasks = tasksOfUpdate.apply(slot);
+      fewerRunning += (ranBefore(slot, updateTasks) ? 1 : 0) - (slot.isRunning() ? 1 : 0);
+      for (SlotTask task : updateTasks) {
         if (timeout.hasTimedOut(task)) {
           continue; // The update no longer waits for this task.
         }
@@ -48,8 +48,8 @@ final class UpdateParallelism {
   }
 
   /** Whether the slot was running when it got its first new task, or else at the update's start. */
-  private boolean ranBefore(SlotTasks slot, List<SlotTask> created) {
-    if (created.isEmpty()) {
+  private boolean ranBefore(SlotTasks slot, List<SlotTask> updateTasks) {
+    if (updateTasks.isEmpty()) {
       UpdateStatus status = service.service().updateStatus();
       Instant start = status == null ? null : status.startedAt();
       return slot.wantedTasks().stream()
@@ -57,11 +57,11 @@ final class UpdateParallelism {
     }
     // Skips tasks of earlier start-first updates that never ran, as the old task kept running.
     List<SlotTask> before =
-        slot.olderThan(created.getFirst()).stream()
+        slot.olderThan(updateTasks.getFirst()).stream()
             .filter(task -> !task.isMadeByUpdate() || task.task().runningAt() != null)
             .toList();
     return !before.isEmpty()
-        && ranAt(before.getLast().task(), created.getFirst().task().createdAt());
+        && ranAt(before.getLast().task(), updateTasks.getFirst().task().createdAt());
   }
 
   private static boolean ranAt(Task task, Instant time) {
@@ -72,8 +72,8 @@ final class UpdateParallelism {
 
   /** Whether the task has not run for the update delay yet. Plans a wake-up for the delay's end. */
   private boolean isBusy(SlotTask task) {
-    Instant settled = ranOrStoppedAt(task);
-    return settled == null || !service.isDueElseSchedule(settled.plusNanos(delayNanos));
+    Instant ranOrStopped = ranOrStoppedAt(task);
+    return ranOrStopped == null || !service.isDueElseSchedule(ranOrStopped.plusNanos(delayNanos));
   }
 
   /**

@@ -13,12 +13,12 @@ import java.util.Optional;
  * limit counts as failed; if the failure action is to continue, the update proceeds without it.
  */
 final class UpdateTimeout {
-  private final ServiceContext service;
+  private final ServiceContext context;
   private final Optional<Duration> timeout;
 
-  UpdateTimeout(ServiceContext service) {
-    this.service = service;
-    this.timeout = UpdateDeadline.of(service.service().spec());
+  UpdateTimeout(ServiceContext context) {
+    this.context = context;
+    this.timeout = UpdateDeadline.of(context.service().spec());
   }
 
   /** Returns the task's deadline; empty if it has run or ended, or if there is no timeout. */
@@ -30,7 +30,7 @@ final class UpdateTimeout {
 
   /** Whether the task has exceeded its deadline. If not, schedules a new plan for that time. */
   boolean hasTimedOut(SlotTask task) {
-    return deadlineOf(task).filter(service::isDueElseSchedule).isPresent();
+    return deadlineOf(task).filter(context::isDueElseSchedule).isPresent();
   }
 
   /**
@@ -44,7 +44,7 @@ final class UpdateTimeout {
             : Optional.of(created.getLast().task().createdAt());
     return start
         .flatMap(since -> timeout.map(since::plus))
-        .filter(service::isDueElseSchedule)
+        .filter(context::isDueElseSchedule)
         .isPresent();
   }
 
@@ -53,17 +53,17 @@ final class UpdateTimeout {
    * start, or at the task's creation if later. Retrying a task that never ran gains no time.
    */
   private Instant waitsSince(Task task) {
-    UpdateStatus status = service.service().updateStatus();
+    UpdateStatus status = context.service().updateStatus();
     Instant start =
-        status == null || status.startedAt() == null ? service.now() : status.startedAt();
+        status == null || status.startedAt() == null ? context.now() : status.startedAt();
     boolean isRetry =
         task.replaces() != null
-            && service.view().task(task.replaces()).map(old -> old.value().runningAt()).isEmpty();
+            && context.view().task(task.replaces()).map(old -> old.value().runningAt()).isEmpty();
     return isRetry || start.isAfter(task.createdAt()) ? start : task.createdAt();
   }
 
-  String reason(SlotTask task) {
-    String timeoutText = UpdateDeadline.labelValue(service.service().spec()).orElse("");
+  String timeoutMessage(SlotTask task) {
+    String timeoutText = UpdateDeadline.labelValue(context.service().spec()).orElse("");
     return "task %s not running within %s (%s)"
         .formatted(task.id(), timeoutText, UpdateDeadline.LABEL);
   }

@@ -45,7 +45,7 @@ record UpdateTransitions(
         failureCommand(
             endedEarly
                 ? "failure or early termination of task " + task.id()
-                : timeout.reason(task)),
+                : timeout.timeoutMessage(task)),
         task.versioned().index());
   }
 

@@ -19,7 +19,7 @@ record ConditionFilter(boolean usesNetworks) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() { // to every group of tasks
+  public boolean isRelevant() { // to every group of tasks
     return true;
   }
 

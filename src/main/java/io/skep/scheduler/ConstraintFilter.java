@@ -25,7 +25,7 @@ record ConstraintFilter(List<Constraint> constraints) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return !constraints.isEmpty();
   }
 

@@ -7,7 +7,7 @@ interface Filter {
   /** Returns a short name for reports, such as {@code resources}. */
   String name();
 
-  boolean appliesToGroup();
+  boolean isRelevant();
 
   /** Whether the node can run one more task of the group. */
   boolean check(NodeInfo node);

@@ -31,12 +31,12 @@ final class FilterPipeline {
                 new HostPortFilter(HostModePort.of(group.endpoint())),
                 new MaxReplicasFilter(
                     group.service(), placement == null ? 0 : placement.maxReplicas()))
-            .filter(Filter::appliesToGroup)
+            .filter(Filter::isRelevant)
             .toList());
   }
 
   FilterPipeline and(Filter last) {
-    return last.appliesToGroup()
+    return last.isRelevant()
         ? new FilterPipeline(Stream.concat(filters.stream(), Stream.of(last)).toList())
         : this;
   }

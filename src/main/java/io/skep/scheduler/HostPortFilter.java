@@ -10,7 +10,7 @@ record HostPortFilter(List<HostModePort> ports) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return !ports.isEmpty();
   }
 

@@ -10,7 +10,7 @@ record MaxReplicasFilter(ServiceId service, long limit) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return limit > 0;
   }
 

@@ -64,7 +64,7 @@ public final class MoveTargets {
         .refusal(node)
         .or(
             () ->
-                clusterVolumes.appliesToGroup() && !clusterVolumes.ignoringOwnSlot().check(node)
+                clusterVolumes.isRelevant() && !clusterVolumes.ignoringOwnSlot().check(node)
                     ? Optional.of("a cluster volume is out of its reach")
                     : Optional.empty());
   }

@@ -106,8 +106,7 @@ final class PlacementRound {
         .containerNode(task, node -> failures.penalty(node, group.key(), locality.now()) > 0)
         .map(nodes::get)
         .filter(
-            node ->
-                !volumeFilter(task).appliesToGroup() && ConditionFilter.of(group).isHealthy(node))
+            node -> !volumeFilter(task).isRelevant() && ConditionFilter.of(group).isHealthy(node))
         .filter(node -> FilterPipeline.of(group).fits(node));
   }
 
@@ -117,7 +116,7 @@ final class PlacementRound {
       return false;
     }
     VolumeFilter volumes = volumeFilter(task);
-    if (!volumes.appliesToGroup()
+    if (!volumes.isRelevant()
         || locality
             .view()
             .service(task.serviceId())
@@ -194,7 +193,7 @@ final class PlacementRound {
   }
 
   private void placeGroup(List<TaskId> ids) {
-    if (volumeFilter(pending.task(ids.getFirst())).appliesToGroup()) {
+    if (volumeFilter(pending.task(ids.getFirst())).isRelevant()) {
       ids.stream()
           .sorted(Comparator.comparingLong(id -> pending.task(id).slot()))
           .forEach(this::placeWithVolumes);

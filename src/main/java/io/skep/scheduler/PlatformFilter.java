@@ -19,7 +19,7 @@ record PlatformFilter(List<Platform> platforms) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return !platforms.isEmpty();
   }
 

@@ -45,7 +45,7 @@ record PluginFilter(List<String> volumeDrivers, @Nullable String logDriver) impl
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return !volumeDrivers.isEmpty() || logDriver != null;
   }
 

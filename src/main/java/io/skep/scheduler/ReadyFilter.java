@@ -10,7 +10,7 @@ record ReadyFilter() implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return true;
   }
 

@@ -8,7 +8,7 @@ record ResourceFilter(Reservation reservation) implements Filter {
   }
 
   @Override
-  public boolean appliesToGroup() {
+  public boolean isRelevant() {
     return !reservation.isEmpty();
   }
 

@@ -271,7 +271,7 @@ public final class Scheduler {
   }
 
   private List<Verdict> withClusterVolumes(List<Verdict> verdicts, VolumeFilter filter) {
-    if (!filter.appliesToGroup()) { // it mounts no cluster volumes
+    if (!filter.isRelevant()) { // it mounts no cluster volumes
       return verdicts;
     }
     Function<Verdict, NodeInfo> node = each -> Objects.requireNonNull(nodes.get(each.node()));

@@ -25,8 +25,8 @@ public final class UnreportedReasons {
     this.pending = scheduler.pending();
   }
 
-  public void add(List<Waiting> found) {
-    for (Waiting waiting : found) {
+  public void add(List<Waiting> waitingTasks) {
+    for (Waiting waiting : waitingTasks) {
       tasksByService
           .computeIfAbsent(pending.task(waiting.task()).serviceId(), id -> new LinkedHashSet<>())
           .add(waiting.task());
@@ -43,7 +43,7 @@ public final class UnreportedReasons {
     while (taken.size() < maxCount && !tasksByService.isEmpty()) {
       Map.Entry<ServiceId, SequencedSet<TaskId>> next = tasksByService.pollFirstEntry();
       TaskId task = next.getValue().removeFirst();
-      pending.newReason(task).ifPresent(error -> taken.add(new Waiting(task, error)));
+      pending.newReason(task).ifPresent(reason -> taken.add(new Waiting(task, reason)));
       if (!next.getValue().isEmpty()) {
         tasksByService.put(next.getKey(), next.getValue());
       }

@@ -57,7 +57,7 @@ record VolumeFilter(
   }
 
   @Override
-  public boolean appliesToGroup() { // to the group of like tasks being scheduled
+  public boolean isRelevant() { // to the group of like tasks being scheduled
     return !mounts.isEmpty();
   }
 
@@ -192,12 +192,12 @@ record VolumeFilter(
   private Optional<String> inUse(VolumeId id, Volume volume, ClusterMount mount, NodeInfo node) {
     AccessMode mode = volume.mode();
     // No use can conflict if the volume may be on many nodes, and be shared even with a writer.
-    if (!mode.attachesToOneNode() && mode.allowsTogether(mount.writes(), true)) {
+    if (!mode.attachesToOneNode() && mode.allowsSharing(mount.writes(), true)) {
       return Optional.empty();
     }
     String why = null;
     for (VolumeUses.Use use : uses.of(id)) {
-      boolean clashes = !mode.allowsTogether(mount.writes(), use.writes());
+      boolean clashes = !mode.allowsSharing(mount.writes(), use.writes());
       boolean elsewhere =
           mode.attachesToOneNode() && !use.node().equals(node.id()) && !willYield(use, node);
       if ((clashes || elsewhere) && !ignored.test(use)) {

@@ -84,7 +84,7 @@ final class VolumeGroupCandidates {
   /** Whether the task would block another slot that may return to the volume. */
   private static boolean isReserved(SwarmView view, Volume volume, Task task, ClusterMount mount) {
     // true: assume that the returning slot writes
-    return !volume.mode().allowsTogether(mount.writes(), true)
+    return !volume.mode().allowsSharing(mount.writes(), true)
         && volume.keepers().stream().anyMatch(keeper -> mayReturn(view, keeper, volume, task));
   }
 

@@ -33,7 +33,7 @@ public final class VolumeSharers {
             .filter(
                 // Whether two tasks may share it if neither writes.
                 volume ->
-                    volume.mode().attachesToOneNode() && volume.mode().allowsTogether(false, false))
+                    volume.mode().attachesToOneNode() && volume.mode().allowsSharing(false, false))
             .map(Volume::name)
             .collect(Collectors.toSet());
     if (shared.isEmpty()) {
@@ -54,7 +54,7 @@ public final class VolumeSharers {
         .flatMap(spec -> Stream.ofNullable(spec.taskTemplate()))
         .filter(spec -> ClusterMount.of(spec).stream().anyMatch(it -> shared.contains(it.source())))
         .map(spec -> ConstraintFilter.of(spec.placement()))
-        .filter(Filter::appliesToGroup)
+        .filter(Filter::isRelevant)
         .toList();
   }
 
@@ -86,7 +86,7 @@ public final class VolumeSharers {
     TaskSpec template = spec.taskTemplate();
     if (template == null
         || !volume.mode().attachesToOneNode()
-        || !volume.mode().allowsTogether(false, false)) {
+        || !volume.mode().allowsSharing(false, false)) {
       return Optional.empty();
     }
     return volumes.usersOf(id).stream()

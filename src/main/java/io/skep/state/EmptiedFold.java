@@ -69,7 +69,7 @@ final class EmptiedFold {
   }
 
   static SwarmView apply(SwarmView view, LoggedEvent logged) {
-    SwarmView before = view.withHorizon(logged.index(), view.horizon().withIncomplete(true));
+    SwarmView before = view.withHorizon(logged.index(), view.horizon().withAhead(true));
     SharedObjects shared = view.shared();
     String id = logged.id();
     return switch (logged.kind()) {

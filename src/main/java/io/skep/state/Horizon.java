@@ -21,8 +21,8 @@ public record Horizon(long index, Instant time, long events, boolean isAhead, lo
   /** The history is complete from the first event. */
   public static final Horizon NONE = new Horizon(0, Instant.EPOCH, 0, false, 0);
 
-  Horizon withIncomplete(boolean next) {
-    return next == isAhead ? this : new Horizon(index, time, events, next, archived);
+  Horizon withAhead(boolean ahead) {
+    return ahead == isAhead ? this : new Horizon(index, time, events, ahead, archived);
   }
 
   /** Returns the horizon after an event of history retention. */

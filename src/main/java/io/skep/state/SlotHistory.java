@@ -52,7 +52,7 @@ public record SlotHistory(Slot slot, List<Entry> tasks) {
         .orElse(tasks.getLast());
   }
 
-  public Optional<NodeId> lastNode() {
+  public Optional<NodeId> lastAssignedNode() {
     return tasks.reversed().stream()
         .flatMap(each -> Stream.ofNullable(each.task().nodeId()))
         .findFirst();

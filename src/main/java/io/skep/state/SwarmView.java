@@ -296,7 +296,7 @@ public record SwarmView(
         nextRemovals,
         removedNodes,
         next,
-        horizon.withIncomplete(false),
+        horizon.withAhead(false),
         policy,
         clockOffset);
   }
@@ -407,7 +407,7 @@ public record SwarmView(
 
   /** Whether the swarm has adopted a default behavior that a release changed. */
   public boolean hasAdopted(Default changedDefault) {
-    return changedDefault.isNewIn(defaultsVersion());
+    return changedDefault.isAdoptedIn(defaultsVersion());
   }
 
   /** Whether new tasks start first. ONE_WRITER prevents it for volumes that must not be shared. */

@@ -69,7 +69,7 @@ final class ViewFold {
 
   /** Marks the view as incomplete: within the archived range it has only the retained objects. */
   private static SwarmView markIncomplete(SwarmView view, LoggedEvent logged) {
-    return view.withHorizon(logged.index(), view.horizon().withIncomplete(true));
+    return view.withHorizon(logged.index(), view.horizon().withAhead(true));
   }
 
   private static SwarmView applyEvent(SwarmView before, LoggedEvent logged) {

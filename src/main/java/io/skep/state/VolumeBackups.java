@@ -31,7 +31,7 @@ public record VolumeBackups(LocalData data) {
   public Optional<Source> sourceOf(Task task) {
     return BackupLabels.volumes(task.spec()).stream()
         .flatMap(name -> data.recordsNamed(name).stream())
-        .flatMap(record -> owners(record).map(user -> new Source(record, user)))
+        .flatMap(record -> nonJobUses(record).map(slotUse -> new Source(record, slotUse)))
         .filter(source -> source.slotUse().slot() != SlotUse.GLOBAL)
         .min(
             Comparator.comparing((Source it) -> it.slotUse().slot() != task.slot() + 1)
@@ -67,11 +67,11 @@ public record VolumeBackups(LocalData data) {
     return volumes.flatMap(record -> Stream.ofNullable(record.dataSince())).max(Instant::compareTo);
   }
 
-  private Stream<SlotUse> owners(VolumeRecord record) {
+  private Stream<SlotUse> nonJobUses(VolumeRecord record) {
     return data.usersNeedingData(record).stream()
         .filter(
-            user ->
-                data.service(user.service())
+            slotUse ->
+                data.service(slotUse.service())
                     .filter(it -> !it.spec().runsToCompletion())
                     .isPresent());
   }
@@ -80,7 +80,7 @@ public record VolumeBackups(LocalData data) {
   public boolean lacksBackup(VolumeRecord record) {
     LastBackup last = record.lastBackup();
     return record.state() == CopyState.FILLED // has files
-        && owners(record).findAny().isPresent()
+        && nonJobUses(record).findAny().isPresent()
         && (last == null || jobsFor(List.of(record.name())).isEmpty());
   }
 

@@ -35,7 +35,7 @@ public final class ControlRoutes {
     return new ControlRoutes(more);
   }
 
-  public List<String> names() {
+  public List<String> methodsAndPaths() {
     return routes.stream().map(Route::name).toList();
   }
 

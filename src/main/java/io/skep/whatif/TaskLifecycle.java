@@ -34,25 +34,25 @@ final class TaskLifecycle {
   }
 
   private final Map<Phase, List<Span>> spans = new EnumMap<>(Phase.class);
-  private final Map<TaskState, Instant> desired = new EnumMap<>(TaskState.class);
+  private final Map<TaskState, Instant> desiredSince = new EnumMap<>(TaskState.class);
   private @Nullable Instant created;
   private @Nullable Instant scheduled;
   private long revision;
 
   void recordDecision(TaskEvent event, Instant now) {
     switch (event) {
-      case TaskEvent.TaskCreated first -> {
+      case TaskEvent.TaskCreated taskCreated -> {
         created = now;
-        revision = first.revision();
+        revision = taskCreated.revision();
       }
-      case TaskEvent.TaskAssigned placed -> scheduled = scheduled == null ? now : scheduled;
-      case TaskEvent.TaskDesired next -> desired.put(next.desired(), now);
-      case TaskEvent.TaskStatusChanged other -> {
-        if (scheduled == null && other.status().state() == TaskState.PENDING) {
+      case TaskEvent.TaskAssigned assigned -> scheduled = scheduled == null ? now : scheduled;
+      case TaskEvent.TaskDesired desiredChange -> desiredSince.put(desiredChange.desired(), now);
+      case TaskEvent.TaskStatusChanged statusChange -> {
+        if (scheduled == null && statusChange.status().state() == TaskState.PENDING) {
           scheduled = now;
         }
       }
-      case TaskEvent.TaskRemoved last -> {}
+      case TaskEvent.TaskRemoved removed -> {}
     }
   }
 
@@ -73,7 +73,7 @@ final class TaskLifecycle {
 
   /** Returns when the state became the desired state; null if not during the recording. */
   @Nullable Instant becameDesiredAt(TaskState state) {
-    return desired.get(state);
+    return desiredSince.get(state);
   }
 
   void add(Phase phase, Span span) {

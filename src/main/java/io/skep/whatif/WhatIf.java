@@ -66,8 +66,8 @@ public final class WhatIf {
   private static Report report(
       RecordedPeriod period, long events, Report.Fidelity fidelity, Comparison comparison) {
     List<Moved> moved = comparison.moved();
-    List<Waiting> waits = comparison.waits();
-    List<Shortage> shortages = comparison.shortages();
+    List<Waiting> taskWaits = comparison.waits();
+    List<Shortage> replicaShortages = comparison.shortages();
     return new Report(
         period.start(),
         period.end(),
@@ -76,10 +76,10 @@ public final class WhatIf {
         comparison.baselineTotals(),
         comparison.alternativeTotals(),
         truncate(moved),
-        truncate(waits),
-        truncate(shortages),
+        truncate(taskWaits),
+        truncate(replicaShortages),
         comparison.loads(),
-        omitted(moved) + omitted(waits) + omitted(shortages));
+        omitted(moved) + omitted(taskWaits) + omitted(replicaShortages));
   }
 
   private static <T> List<T> truncate(List<T> rows) {

@@ -30,15 +30,15 @@ final class BacklogTest {
     all.addAll(pass());
 
     assertThat(calls).hasValue(1);
-    assertThat(backlog.take()).contains(new Backlog.Batch(swarm.view(), all));
-    assertThat(backlog.take()).isEmpty();
+    assertThat(backlog.takeAll()).contains(new Backlog.Batch(swarm.view(), all));
+    assertThat(backlog.takeAll()).isEmpty();
   }
 
   @Test
   void aServiceThatNoNodeNeedsWaitsForItsFirstTask() {
     swarm.service("first", 0, List.of());
     pass();
-    backlog.take();
+    backlog.takeAll();
     swarm.service("web", 0, List.of());
     List<LoggedEvent> created = pass();
     assertThat(calls).hasValue(1);
@@ -47,14 +47,14 @@ final class BacklogTest {
     pass();
 
     assertThat(calls).hasValue(2);
-    assertThat(backlog.take().orElseThrow().events()).containsAll(created);
+    assertThat(backlog.takeAll().orElseThrow().events()).containsAll(created);
   }
 
   @Test
   void theRemovalOfTheLastPortIsNotLeftWaiting() {
     swarm.service("web", 1, List.of());
     pass();
-    backlog.take();
+    backlog.takeAll();
 
     swarm.in(world -> world.service("web", new ServiceCommand.RemoveService()));
     pass();

@@ -61,7 +61,7 @@ final class DispatcherTest {
   private volatile Set<NodeId> unreachable = Set.of();
   private ActorRef<DispatcherMessage> dispatcher;
   private FailureDetectorSettings settings =
-      FailureDetectorSettings.defaults().withQuiet(Duration.ofMillis(2_500));
+      FailureDetectorSettings.defaults().withGossipTimeout(Duration.ofMillis(2_500));
   private volatile Set<NodeId> answering = Set.of();
   private final HostProbe hosts =
       new HostProbe() {

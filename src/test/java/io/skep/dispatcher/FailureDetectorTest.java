@@ -26,7 +26,7 @@ final class FailureDetectorTest {
   private long now;
   private final FailureDetector failureDetector =
       new FailureDetector(
-          FailureDetectorSettings.defaults().withQuiet(Duration.ofMillis(2_500)), 0);
+          FailureDetectorSettings.defaults().withGossipTimeout(Duration.ofMillis(2_500)), 0);
 
   /** Checks every 250 ms, like the dispatcher. */
   private List<FailureDetector.Transition> pass(Duration time, Set<NodeId> unreachable) {

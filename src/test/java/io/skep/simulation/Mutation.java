@@ -60,7 +60,7 @@ record Mutation(String name, List<Patch> patches) {
         of(
             "the updater waits without limit for RUNNING",
             "orchestrator/UpdateTimeout",
-            "this.timeout = UpdateDeadline.of(service.service().spec());",
+            "this.timeout = UpdateDeadline.of(context.service().spec());",
             "this.timeout = Optional.empty();"),
         of(
                 "restart history is lost on failover",

@@ -38,8 +38,8 @@ final class VolumeLawsTest {
               Mutation.of(
                   "a second writer is granted the volume on the node of the first",
                   "entity/volume/Volume",
-                  "!mode().allowsTogether(writes, grant.writes())",
-                  "!mode().allowsTogether(writes, grant.writes()) && !each.node().equals(host.node())")),
+                  "!mode().allowsSharing(writes, grant.writes())",
+                  "!mode().allowsSharing(writes, grant.writes()) && !each.node().equals(host.node())")),
           new Defect(
               SimulatedStorage.ONE_NODE,
               Mutation.of(

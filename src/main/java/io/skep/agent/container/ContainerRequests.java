@@ -30,7 +30,7 @@ record ContainerRequests(Engine engine, PayloadFiles secretFiles, TaskSockets so
             task,
             expanded.withHostnameEnvMounts(expanded.hostname(), expanded.env(), mounts),
             secretFiles.write(task, expanded, engine::confinement)) // userns-remap, SELinux
-        .withOptions(new SharedContainers(engine).resolvedOptions(task));
+        .withOptions(new SharedContainers(engine).optionsWithContainerIds(task));
   }
 
   /**

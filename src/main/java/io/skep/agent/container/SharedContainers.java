@@ -89,7 +89,7 @@ public record SharedContainers(Engine engine) {
   }
 
   /** Returns the task's options, with each service replaced by the ID of one of its containers. */
-  Map<ContainerOption, String> resolvedOptions(AssignedTask task) {
+  Map<ContainerOption, String> optionsWithContainerIds(AssignedTask task) {
     Map<ContainerOption, String> resolved = new EnumMap<>(ContainerOption.class);
     options(task)
         .forEach(
@@ -106,7 +106,7 @@ public record SharedContainers(Engine engine) {
 
   List<String> volumesFrom(AssignedTask task) {
     return CONTAINER
-        .matcher(resolvedOptions(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
+        .matcher(optionsWithContainerIds(task).getOrDefault(ContainerOption.VOLUMES_FROM, ""))
         .results()
         .map(container -> container.group(1))
         .toList();

@@ -26,9 +26,10 @@ final class FileException extends IOException {
   }
 
   /** Returns this error with its path, given as the names from the root of the tree. */
-  IOException withPath(List<String> names) {
+  IOException withPath(List<String> pathSegments) {
     String path =
-        displayName("/" + String.join("/", names.stream().filter(it -> !it.isEmpty()).toList()));
+        displayName(
+            "/" + String.join("/", pathSegments.stream().filter(it -> !it.isEmpty()).toList()));
     int excess = path.length() - MAX_PATH_LENGTH;
     return new IOException(
         (excess > 0 ? "..." + path.substring(excess) : path) + ": " + getMessage(), this);

@@ -58,7 +58,7 @@ public final class TreeSender implements Closeable {
       out.writeLong(passId);
       out.writeBoolean(pass.isFinal());
       out.flush();
-      ChangeStamps stamps = new ChangeStamps(root.inode(), clock, pass.isFinal());
+      ChangeStamps changeStamps = new ChangeStamps(root.inode(), clock, pass.isFinal());
       if (previousId == 0 && !pass.isFinal()) {
         root.inode().syncFileSystem(); // Much faster than writing back each new file separately.
       }
@@ -76,12 +76,12 @@ public final class TreeSender implements Closeable {
       try (previousIndex;
           // The receiver's spare hard links (its pool) that this pass has reused.
           DiskMap claimedPoolIds = new DiskMap(scratchDir);
-          ContentSender content = new ContentSender(pass, stamps, lists, out)) {
+          ContentSender content = new ContentSender(pass, changeStamps, lists, out)) {
         FileSender files = new FileSender(previousIndex, newIndex, claimedPoolIds, content, out);
         TreeWalk.sorted(
             root,
             scratchDir,
-            new TreeDiff(pass, stamps, previousIndex.cursor(), newIndex, files, out));
+            new TreeDiff(pass, changeStamps, previousIndex.cursor(), newIndex, files, out));
       }
       out.flush();
       if (in.readLong() != passId) {

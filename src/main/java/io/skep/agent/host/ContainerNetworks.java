@@ -112,7 +112,7 @@ public interface ContainerNetworks extends AutoCloseable {
   Optional<String> unsupportedReason(OverlayNetwork network);
 
   /** Returns the node's base64 WireGuard public key; empty if it cannot join encrypted networks. */
-  Optional<String> tunnelKey();
+  Optional<String> wireGuardKey();
 
   /** Returns the MTU of the device that has this address; empty if it is standard or larger. */
   default Optional<Integer> mtuAt(String address) {

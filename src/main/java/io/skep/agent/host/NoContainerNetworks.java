@@ -78,7 +78,7 @@ final class NoContainerNetworks implements ContainerNetworks {
   }
 
   @Override
-  public Optional<String> tunnelKey() {
+  public Optional<String> wireGuardKey() {
     return Optional.empty();
   }
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 record AdoptedVolumes(HostVolumes host) {
   private static final String ANONYMOUS_LABEL = "com.docker.volume.anonymous";
   // The kind and the operation ID together identify the backup volume.
-  private static final String PARKED_KIND = "kept";
+  private static final String BACKUP_KIND = "kept";
   private static final String OPERATION_ID = "adopted";
 
   /** Returns the volumes with generated names, except those claimed by a move to another node. */
@@ -38,9 +38,9 @@ record AdoptedVolumes(HostVolumes host) {
     if (host.find(name).filter(it -> it.labels().containsKey(ANONYMOUS_LABEL)).isPresent()
         && host.containersUsing(List.of(name)).getOrDefault(name, List.of()).isEmpty()) {
       id = Files.exists(idFile) ? Files.readAllBytes(idFile) : null;
-      host.moveToBackup(name, PARKED_KIND, OPERATION_ID);
+      host.moveToBackup(name, BACKUP_KIND, OPERATION_ID);
     }
-    Optional<String> parked = host.latestBackup(name, PARKED_KIND, OPERATION_ID);
+    Optional<String> parked = host.latestBackup(name, BACKUP_KIND, OPERATION_ID);
     if (parked.isPresent() && host.isEmpty(name)) {
       host.restore(parked.get(), name, OPERATION_ID);
       if (id != null) {

@@ -20,10 +20,10 @@ final class Surveys {
   private Surveys() {}
 
   static VolumeSurvey of(HostVolumes host, SurveyVolumes request) throws IOException {
-    Map<String, List<VolumeSurvey.User>> users = host.containersUsing(request.volumes());
+    Map<String, List<VolumeSurvey.User>> containers = host.containersUsing(request.volumes());
     List<VolumeSurvey.Volume> volumes = new ArrayList<>();
     for (String name : request.volumes()) {
-      volumes.add(inspect(host, name, request.sizes(), users.getOrDefault(name, List.of())));
+      volumes.add(inspect(host, name, request.sizes(), containers.getOrDefault(name, List.of())));
     }
     FreeSpace freeSpace = Trees.freeSpace(host.volumesRoot());
     return new VolumeSurvey(volumes, freeSpace.bytes(), freeSpace.files(), "");
@@ -39,33 +39,34 @@ final class Surveys {
   }
 
   private static VolumeSurvey.Volume inspect(
-      HostVolumes host, String name, boolean measureSize, List<VolumeSurvey.User> users)
+      HostVolumes host, String name, boolean measureSize, List<VolumeSurvey.User> containers)
       throws IOException {
     if (!LocalVolumes.isVolumeName(name)) {
-      return unmovable(name, "no local volume can have this name", users);
+      return unmovable(name, "no local volume can have this name", containers);
     }
     Optional<VolumeStore.Volume> volume = host.find(name);
     if (volume.isEmpty()) {
-      return new VolumeSurvey.Volume(name, false, true, 0, 0, "", users); // exists: no; empty: yes
+      return new VolumeSurvey.Volume(
+          name, false, true, 0, 0, "", containers); // exists: no; empty: yes
     }
     try {
       String obstacle = host.obstacle(name, volume.get());
       if (!obstacle.isEmpty()) {
-        return unmovable(name, obstacle, users);
+        return unmovable(name, obstacle, containers);
       }
       Trees.Size size =
           measureSize && host.hasDirectory(name)
               ? Trees.measure(host.dataDirectory(name))
               : new Trees.Size(0, 0);
       return new VolumeSurvey.Volume(
-          name, true, host.isEmpty(name), size.bytes(), size.files(), "", users);
+          name, true, host.isEmpty(name), size.bytes(), size.files(), "", containers);
     } catch (IOException e) {
-      return unmovable(name, String.valueOf(e.getMessage()), users);
+      return unmovable(name, String.valueOf(e.getMessage()), containers);
     }
   }
 
   private static VolumeSurvey.Volume unmovable(
-      String name, String obstacle, List<VolumeSurvey.User> users) {
-    return new VolumeSurvey.Volume(name, true, false, 0, 0, obstacle, users);
+      String name, String obstacle, List<VolumeSurvey.User> containers) {
+    return new VolumeSurvey.Volume(name, true, false, 0, 0, obstacle, containers);
   }
 }

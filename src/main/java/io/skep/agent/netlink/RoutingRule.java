@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A policy routing rule, like a line of {@code ip rule}.
  *
- * @param mask the bits of a packet's mark that must match {@code mark}; 0 for none
+ * @param markMask the bits of a packet's mark that must match {@code mark}; 0 for none
  * @param from the source prefix, which also determines the IP version
  * @param device the name of the input device; empty for any
  * @param table the table to look up; 0 for another action
@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RoutingRule(
     int priority,
     int mark,
-    int mask,
+    int markMask,
     Address from,
     Address to,
     String device,
@@ -66,17 +66,18 @@ public record RoutingRule(
   }
 
   public RoutingRule withInputDevice(String name) {
-    return new RoutingRule(priority, mark, mask, from, to, name, table, jump, onlyGrouped);
+    return new RoutingRule(priority, mark, markMask, from, to, name, table, jump, onlyGrouped);
   }
 
   /** Returns a copy that goes to the rule with the given priority, and looks up no table. */
   public RoutingRule jumpingTo(int targetPriority) {
-    return new RoutingRule(priority, mark, mask, from, to, device, 0, targetPriority, onlyGrouped);
+    return new RoutingRule(
+        priority, mark, markMask, from, to, device, 0, targetPriority, onlyGrouped);
   }
 
   /** Returns a copy that ignores routes through devices of the default device group, 0. */
   public RoutingRule onlyGroupedDevices() {
-    return new RoutingRule(priority, mark, mask, from, to, device, table, jump, true);
+    return new RoutingRule(priority, mark, markMask, from, to, device, table, jump, true);
   }
 
   /** Reads all rules. Selectors that this record does not have are ignored. */
@@ -134,8 +135,8 @@ public record RoutingRule(
             .message(type, flags, header)
             .attribute(FRA_PRIORITY, priority)
             .attribute(jump == 0 ? FRA_TABLE : FRA_GOTO, jump == 0 ? table : jump);
-    if (mask != 0) {
-      request.attribute(FRA_FWMARK, mark).attribute(FRA_FWMASK, mask);
+    if (markMask != 0) {
+      request.attribute(FRA_FWMARK, mark).attribute(FRA_FWMASK, markMask);
     }
     if (onlyGrouped) {
       request.attribute(FRA_SUPPRESS_IFGROUP, 0);

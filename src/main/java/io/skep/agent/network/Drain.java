@@ -100,7 +100,7 @@ final class Drain {
             case CLIENTS -> true;
             case REQUESTS -> OpenRequests.count(connections(pid)) > 0;
             case RECENT_REQUESTS ->
-                OpenRequests.countRecent(connections(pid), LAST_TASK_TIMEOUT) > 0;
+                OpenRequests.countActiveWithin(connections(pid), LAST_TASK_TIMEOUT) > 0;
             case NOTHING -> false;
           };
       idlePolls = busy ? 0 : idlePolls + 1;

@@ -224,7 +224,7 @@ public final class NodeNetworks implements ContainerNetworks {
   }
 
   @Override
-  public Optional<String> tunnelKey() {
+  public Optional<String> wireGuardKey() {
     return Optional.of(keys.publicKey()).filter(key -> !key.isEmpty());
   }
 

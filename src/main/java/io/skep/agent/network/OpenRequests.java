@@ -22,7 +22,7 @@ final class OpenRequests {
     return withOpenRequest(sockets).count();
   }
 
-  static long countRecent(List<TcpSocket> sockets, Duration maxAge) {
+  static long countActiveWithin(List<TcpSocket> sockets, Duration maxAge) {
     return withOpenRequest(sockets)
         .filter(
             each ->

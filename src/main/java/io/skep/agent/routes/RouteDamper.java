@@ -53,10 +53,11 @@ final class RouteDamper {
     }
     List<HostRoute> routes =
         seen.values().stream().sorted(BY_IMPORTANCE).limit(MAX_ROUTES).map(Seen::route).toList();
-    Duration due = (refilledAt.compareTo(now) > 0 ? refilledAt : now).plus(INTERVAL);
-    if (!routes.equals(reported) && due.minus(now).compareTo(INTERVAL.multipliedBy(BURST)) <= 0) {
+    Duration nextRefilledAt = (refilledAt.compareTo(now) > 0 ? refilledAt : now).plus(INTERVAL);
+    if (!routes.equals(reported)
+        && nextRefilledAt.minus(now).compareTo(INTERVAL.multipliedBy(BURST)) <= 0) {
       reported = routes;
-      refilledAt = due;
+      refilledAt = nextRefilledAt;
     }
     return reported;
   }

@@ -16,7 +16,7 @@ final class RouteTable {
   /** Shorter prefixes act as a default route, such as the two /1 routes that a VPN adds. */
   private static final int MIN_PREFIX_LENGTH = 7;
 
-  private static final Pattern SKEP_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
+  private static final Pattern OWN_DEVICE = Pattern.compile("(ov|vx)[0-9]+|vxm|skep.*");
 
   /** Loopback, link-local and multicast addresses, and those of the routing mesh. */
   private static final List<Prefix> RESERVED =
@@ -60,7 +60,7 @@ final class RouteTable {
           new HostRoute(each.to().toString(), device, each.kind() != Route.Kind.ORDINARY);
       if (each.kind() != Route.Kind.BLACKHOLE
           && !device.isEmpty()
-          && !SKEP_DEVICE.matcher(device).matches()
+          && !OWN_DEVICE.matcher(device).matches()
           && isRelevant(route)) {
         (each.kind() == Route.Kind.LOCAL ? localAddresses : routes).add(route);
       }

@@ -59,11 +59,11 @@ final class UsageHistory {
    */
   synchronized UsageReport report(AgentQuestion.ReadUsage query, long nowMillis) {
     long end = query.end() + (nowMillis - query.now()) / intervalMillis * intervalMillis;
-    long oldest = Math.floorDiv(end - query.points() * query.step(), intervalMillis);
+    long oldestTick = Math.floorDiv(end - query.points() * query.step(), intervalMillis);
     Function<UsageRing, UsageReport.Points> points =
         ring -> ring.downsample(intervalMillis, end, query.step(), query.points());
     Set<String> requested = Set.copyOf(query.services());
-    UsageRing total = new UsageRing(oldest); // also counts those without their own series
+    UsageRing total = new UsageRing(oldestTick); // also counts those without their own series
     Map<String, UsageRing> services = new TreeMap<>();
     List<UsageReport.Series> series = new ArrayList<>();
     slots
@@ -71,13 +71,14 @@ final class UsageHistory {
         .forEach(
             (key, history) -> {
               boolean isRequested = requested.contains(key.service());
-              if (history.ring().lastTick() <= oldest || (query.slots() > 0 && !isRequested)) {
+              if (history.ring().lastTick() <= oldestTick || (query.slots() > 0 && !isRequested)) {
                 return;
               }
               total.addAll(history.ring());
               if (query.slots() == 0) {
                 services
-                    .computeIfAbsent(isRequested ? key.service() : "", _ -> new UsageRing(oldest))
+                    .computeIfAbsent(
+                        isRequested ? key.service() : "", _ -> new UsageRing(oldestTick))
                     .addAll(history.ring());
               } else if (series.size() < query.slots()) {
                 series.add(

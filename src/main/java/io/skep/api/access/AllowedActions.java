@@ -27,30 +27,30 @@ public final class AllowedActions {
     Predicate<Verb> may = verb -> rights.allows(new Action(verb, Kind.SERVICE, labels));
     ReferenceResolver references = new ViewReferences(view, rights);
     TaskSpec task = spec.taskTemplate();
-    List<String> abilities = new ArrayList<>();
+    List<String> allowed = new ArrayList<>();
     if (may.test(Verb.UPDATE)) {
-      abilities.add("scale");
+      allowed.add("scale");
       if (allowsAll(rights, () -> RequiredActions.toDeploy(null, spec, references))) {
-        abilities.add("update");
+        allowed.add("update");
       }
     }
     if (may.test(Verb.LOGS)) {
-      abilities.add("logs");
+      allowed.add("logs");
     }
     if (task != null
         && may.test(Verb.EXEC)
         // false: not a privileged exec
         && allowsAll(rights, () -> RequiredActions.toExec(spec, task, labels, false, references))) {
-      abilities.add("exec");
+      allowed.add("exec");
     }
     // Whoever may read a service may read its history.
-    abilities.add("history");
-    return abilities;
+    allowed.add("history");
+    return allowed;
   }
 
-  private static boolean allowsAll(Rights rights, Supplier<List<Action>> needs) {
+  private static boolean allowsAll(Rights rights, Supplier<List<Action>> requiredActions) {
     try {
-      return needs.get().stream().allMatch(rights::allows);
+      return requiredActions.get().stream().allMatch(rights::allows);
     } catch (ApiException missingReference) {
       return false;
     }

@@ -32,11 +32,11 @@ final class ChangeDescriptions {
   /** Describes an update of the swarm, without the key of its CA. */
   static List<String> ofSwarm(SwarmView view, IncomingRequest request) throws IOException {
     JsonNode spec = DockerMapper.tree(DockerMapper.read(request.json(), SwarmSpec.class));
-    boolean hasKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
+    boolean hasNewCaKey = spec.withObjectProperty("CAConfig").remove("SigningCAKey") != null;
     SwarmSpec old = Objects.requireNonNull(view.cluster()).value().spec();
     return Stream.of(
             between(view, old, spec),
-            hasKey ? List.of("a new key of the CA") : List.<String>of(),
+            hasNewCaKey ? List.of("a new key of the CA") : List.<String>of(),
             List.of(request.target().rawQuery()))
         .flatMap(List::stream)
         .toList();

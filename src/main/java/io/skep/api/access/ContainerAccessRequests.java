@@ -31,11 +31,11 @@ final class ContainerAccessRequests {
   private ContainerAccessRequests() {}
 
   static RequestActions container(RequestContext context) {
-    String content = context.rule().method().equals("PUT") ? ", with any content" : "";
+    String uploadNote = context.rule().method().equals("PUT") ? ", with any content" : "";
     return context.container() == null
         ? ofStandalone(context)
         : ofTask(context, context.container(), false)
-            .describedAs(context.request().target().rawQuery() + content);
+            .describedAs(context.request().target().rawQuery() + uploadNote);
   }
 
   static RequestActions exec(RequestContext context) throws IOException {
@@ -52,18 +52,18 @@ final class ContainerAccessRequests {
    * into the query, so that the request fails if the spec changes after authorization.
    */
   static RequestActions run(RequestContext context) throws IOException {
-    LabelledObject found = context.resolveObject();
+    LabelledObject target = context.resolveObject();
     IncomingRequest request = context.request();
     RunRequest run = RunRoutes.parseRequest(request.json());
-    Service service = ObjectLookup.service(context.view(), found.id()).value();
+    Service service = ObjectLookup.service(context.view(), target.id()).value();
     TaskSpec task = Objects.requireNonNull(service.spec().taskTemplate());
     request.replaceQuery(
         request.query().flag("dryRun") ? "dryRun=true" : "version=" + service.revision());
-    ViewReferences references = new ViewReferences(context.view(), context.rights());
+    ViewReferences resolver = new ViewReferences(context.view(), context.rights());
     String details = run.details().isEmpty() ? "" : " " + run.details();
     return context
-        .actionsOn(found)
-        .requiring(RequiredActions.toExec(service.spec(), task, found.labels(), false, references))
+        .actionsOn(target)
+        .requiring(RequiredActions.toExec(service.spec(), task, target.labels(), false, resolver))
         .describedAs(SecretMasking.ON.maskCommandLine(run.cmd()) + details)
         .withApprovalKey(
             Json.line(List.of(run.cmd(), run.env(), run.details(), task)).utf8String());

@@ -46,7 +46,7 @@ final class RebalanceRequest {
     ArrayNode ids =
         body.putArray(
             requestedNames.isEmpty() ? RebalanceRoutes.ALLOWED_SERVICES_FIELD : "services");
-    Map<Action, String> needs = new LinkedHashMap<>();
+    Map<Action, String> serviceNameByAction = new LinkedHashMap<>();
     for (String name :
         requestedNames.isEmpty()
             ? view.serviceNames().keySet().stream().sorted().toList()
@@ -58,12 +58,13 @@ final class RebalanceRequest {
         ids.add(service.id());
         // Rebalancing skips a service that needs a second person's approval, so ask for none.
         if (!isAllowed || !view.policy().labelsRequireApproval(service.labels())) {
-          needs.putIfAbsent(update, name);
+          serviceNameByAction.putIfAbsent(update, name);
         }
       }
     }
     request.replaceBody(body);
     return RequestActions.NONE.requiring(
-        List.copyOf(needs.keySet()), action -> needs.getOrDefault(action, ""));
+        List.copyOf(serviceNameByAction.keySet()),
+        action -> serviceNameByAction.getOrDefault(action, ""));
   }
 }

@@ -72,7 +72,7 @@ record ViewReferences(SwarmView view, Rights rights, Map<Action, ObjectName> use
 
   /** Returns the anonymous volumes inherited from services that the client may not change. */
   @Override
-  public List<String> othersVolumesInherited(ServiceSpec spec) {
+  public List<String> foreignInheritedVolumes(ServiceSpec spec) {
     return new LocalData(view)
         .retainedVolumes().inheritedBy(spec).entrySet().stream()
             .filter(

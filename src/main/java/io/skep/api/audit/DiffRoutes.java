@@ -44,7 +44,7 @@ public record DiffRoutes(ManagerGate gate) {
             .orElseThrow(
                 () -> new ApiException(400, "from: missing (expected: an index or a time)"));
     Optional<AsOf> to = parseAsOf(request, "to");
-    return gate.viewAtStart(from, request) // the state then, or the oldest available
+    return gate.viewOrOldest(from, request) // the state then, or the oldest available
         .thenCombineAsync(
             to.map(asOf -> gate.view(asOf, request))
                 .orElseGet(

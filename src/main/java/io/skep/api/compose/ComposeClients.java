@@ -29,14 +29,14 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
   private static final String V1_USER_AGENT_PREFIX = "docker-compose/";
 
   /** Whether the client is Compose 2 or later, and the swarm shows stacks to Compose. */
-  static boolean isShownStacks(Headers headers, int defaultsVersion) {
+  static boolean isComposeSeeingStacks(Headers headers, int defaultsVersion) {
     return isFrom(USER_AGENT_PREFIX, headers, defaultsVersion);
   }
 
   private static boolean isFrom(String userAgentPrefix, Headers headers, int defaultsVersion) {
     return headers.value("User-Agent").orElse("").startsWith(userAgentPrefix)
         // Whether the swarm has adopted the default that treats projects as stacks.
-        && Default.COMPOSE_COMMANDS.isNewIn(defaultsVersion);
+        && Default.COMPOSE_COMMANDS.isAdoptedIn(defaultsVersion);
   }
 
   /** Returns the response to an authorized request; empty to pass the request on. */
@@ -48,7 +48,7 @@ public record ComposeClients(NodeEngines engines, EngineProxy engine) {
       throws IOException {
     SwarmView view = live.current();
     Headers headers = request.head().headers();
-    boolean seesStacks = isShownStacks(headers, view.defaultsVersion());
+    boolean seesStacks = isComposeSeeingStacks(headers, view.defaultsVersion());
     if (!seesStacks && !isFrom(V1_USER_AGENT_PREFIX, headers, view.defaultsVersion())) {
       return Optional.empty();
     }

@@ -40,7 +40,7 @@ record ProjectEvents(LiveView liveView, Rights rights) {
     Map<String, List<String>> filters =
         Filters.parse(Query.parse(target.rawQuery()).text("filters"), 400);
     return LabelFilter.of(filters)
-        .value(ComposeLabels.PROJECT)
+        .requiredValue(ComposeLabels.PROJECT)
         .filter(_ -> List.of("container").equals(filters.get("type")))
         .filter(new ComposeStacks(liveView.current())::hasStack)
         .map(stack -> ApiResponse.stream(200, Optional.of("application/json"), events(stack)));

@@ -58,7 +58,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     LabelFilter labels = LabelFilter.of(filters);
     List<ServiceId> services =
         labels
-            .value(ComposeLabels.PROJECT)
+            .requiredValue(ComposeLabels.PROJECT)
             .map(stacks::services)
             .orElse(labels.terms().contains(ComposeLabels.PROJECT) ? stacks.services() : List.of());
     if (services.isEmpty() || !filters.keySet().equals(Set.of("label"))) {
@@ -82,7 +82,7 @@ record ProjectList(NodeEngines engines, EngineProxy engine, ComposeStacks stacks
     // Fail, because an empty list would look like a project without containers or logs.
     if (reachable.isEmpty()
         && !matching.isEmpty()
-        && labels.value(ComposeLabels.PROJECT).isPresent()) {
+        && labels.requiredValue(ComposeLabels.PROJECT).isPresent()) {
       throw new ApiException(
           502, "the node of %s is down".formatted(stacks.displayName(matching.getFirst().task())));
     }

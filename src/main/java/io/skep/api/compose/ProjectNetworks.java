@@ -19,7 +19,8 @@ public record ProjectNetworks(SwarmLifecycle lifecycle) {
   public Handler wrap(String method, Handler handler) {
     return request ->
         method.equals("GET")
-                && ComposeClients.isShownStacks(request.headers(), lifecycle.defaultsVersion())
+                && ComposeClients.isComposeSeeingStacks(
+                    request.headers(), lifecycle.defaultsVersion())
             ? handler.handle(request).thenApply(ProjectNetworks::addComposeLabels)
             : handler.handle(request);
   }

@@ -73,13 +73,14 @@ record StackChangeGuard(
           refuse(
               ComposeChange.REMOVE,
               labelFilter()
-                  .value(ComposeLabels.NETWORK)
-                  .flatMap(_ -> labelFilter().value(ComposeLabels.PROJECT)));
+                  .requiredValue(ComposeLabels.NETWORK)
+                  .flatMap(_ -> labelFilter().requiredValue(ComposeLabels.PROJECT)));
       // Only Compose v1 gets here; later versions have been answered with the stack's containers.
       case "GET /containers/json" ->
-          refuse(ComposeChange.LIST_BY_COMPOSE_1, labelFilter().value(ComposeLabels.PROJECT));
+          refuse(
+              ComposeChange.LIST_BY_COMPOSE_1, labelFilter().requiredValue(ComposeLabels.PROJECT));
       case "GET /images/json" ->
-          refuse(ComposeChange.REMOVE, labelFilter().value(ComposeLabels.PROJECT));
+          refuse(ComposeChange.REMOVE, labelFilter().requiredValue(ComposeLabels.PROJECT));
       default -> Optional.empty();
     };
   }

@@ -39,12 +39,12 @@ public record AuditRecordsRoute(LocalManager manager, InstantSource clock) {
       throw new ControlException(ForwardedRequest.NOT_LEADER, "this manager does not lead");
     }
     NodeId node = request.identity().node();
-    AuditRecordWriter intake = new AuditRecordWriter(manager.view(), manager.commands(), clock);
+    AuditRecordWriter writer = new AuditRecordWriter(manager.view(), manager.commands(), clock);
     return request
         .json(Records.class)
         .thenCompose(
             sent ->
-                intake
+                writer
                     // false: the sender is not the leader itself
                     .accept(node, false, sent.records())
                     .thenApply(done -> ControlJson.ok(new Written(sent.records().size()))))

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The route by which a manager without a leader exchanges addresses with another manager. */
-public record ManagerSearchRoute(SwarmState self, ManagerHints addressHints) {
+public record ManagerSearchRoute(SwarmState ownState, ManagerHints addressHints) {
   public static final String SEARCH_PATH = "/control/v1/address/search";
 
   /**
@@ -38,9 +38,9 @@ public record ManagerSearchRoute(SwarmState self, ManagerHints addressHints) {
               addressHints.announce(caller, addresses.validate().control());
               return ControlJson.ok(
                   new Found(
-                      self.nodeId().value(),
-                      self.raftAddress(),
-                      self.controlAddress(),
+                      ownState.nodeId().value(),
+                      ownState.raftAddress(),
+                      ownState.controlAddress(),
                       addressHints.announced()));
             });
   }

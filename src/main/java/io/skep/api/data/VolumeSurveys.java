@@ -43,7 +43,7 @@ public record VolumeSurveys(ManagerGate gate) {
 
   /** Surveys the recorded volumes on their hosts, even if rejoined; returns the nodes' reports. */
   CompletionStage<Map<NodeId, VolumeSurvey>> query(
-      Principal principal, LocalData data, Stream<VolumeRecord> records, boolean sizes) {
+      Principal principal, LocalData localData, Stream<VolumeRecord> records, boolean sizes) {
     Map<String, List<String>> volumes = new TreeMap<>();
     records
         .distinct()
@@ -51,7 +51,7 @@ public record VolumeSurveys(ManagerGate gate) {
             record ->
                 volumes
                     .computeIfAbsent(
-                        data.currentNode(record.host()).value(), _ -> new ArrayList<>())
+                        localData.currentNode(record.host()).value(), _ -> new ArrayList<>())
                     .add(record.name()));
     return InternalRequest.call(
             gate, principal, PATH, new Query(volumes, sizes), this::queryAgents, Answers.class)

@@ -52,7 +52,7 @@ public final class AuthorizedDraft {
     return request.headers().value(FINGERPRINT_HEADER).orElse("");
   }
 
-  static Set<NodeChecks.Hidden> hiddenFromAuthor(ApiRequest request) {
+  static Set<NodeChecks.Hidden> hiddenFromClient(ApiRequest request) {
     String names = request.headers().value(HIDDEN_HEADER).orElse("");
     return Stream.of(NodeChecks.Hidden.values())
         .filter(each -> names.contains(each.name()))

@@ -159,7 +159,7 @@ record DeployBody(JsonNode json) {
   ImageHints imageHints() {
     DeployBody hints = new DeployBody(new DeployBody(json.path("compose")).object(ImageHints.KEY));
     String build = hints.text("build");
-    if (!build.isEmpty() && !BuildTag.matches(BuildTag.of("any", build))) {
+    if (!build.isEmpty() && !BuildTag.matches(BuildTag.forImage("any", build))) {
       throw invalid(
           "build", PlainText.quoted(build), "SECONDS-ID, with 12 hexadecimal digits as ID");
     }

@@ -227,7 +227,7 @@ public final class DeployRoutes {
             draft,
             body.origin(),
             body.flag("takeOver", false),
-            AuthorizedDraft.hiddenFromAuthor(request));
+            AuthorizedDraft.hiddenFromClient(request));
     return new PendingDraft(view, checks, drafter.images(), body.text("plan"));
   }
 

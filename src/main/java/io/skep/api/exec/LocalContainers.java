@@ -33,7 +33,7 @@ public record LocalContainers(EngineUpstream engine) {
                 name(found.path("Name")),
                 labels(found.at("/Config/Labels")),
                 found.at("/State/Running").asBoolean(),
-                time(found.path("Created").asText())))
+                parseTimeOrMax(found.path("Created").asText())))
         : Optional.empty();
   }
 
@@ -73,7 +73,7 @@ public record LocalContainers(EngineUpstream engine) {
     return labels;
   }
 
-  private static Instant time(String text) {
+  private static Instant parseTimeOrMax(String text) {
     try {
       return Instant.parse(text);
     } catch (DateTimeParseException unknown) {

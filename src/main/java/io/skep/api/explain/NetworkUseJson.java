@@ -15,13 +15,13 @@ import java.util.Optional;
 record NetworkUseJson(SwarmView view) {
   /** The networks of a task, each with its address there, or the reason why it has none. */
   ArrayNode ofTask(Task task) {
-    ArrayNode all = JsonNodeFactory.instance.arrayNode();
+    ArrayNode networks = JsonNodeFactory.instance.arrayNode();
     for (NetworkUse.Membership membership : new NetworkUse(view).memberships(task)) {
-      ObjectNode json = all.addObject().put("network", membership.network());
+      ObjectNode json = networks.addObject().put("network", membership.network());
       Optional.ofNullable(membership.address()).ifPresent(address -> json.put("address", address));
       Optional.ofNullable(membership.reason()).ifPresent(reason -> json.put("reason", reason));
     }
-    return all;
+    return networks;
   }
 
   /** The subnets of a network with their free address counts, and each address in use. */

@@ -102,13 +102,15 @@ public final class ManagerGate {
   }
 
   /** Like {@link #view}, but a moment that is too old gives the oldest view that is available. */
-  public CompletionStage<SwarmView> viewAtStart(AsOf moment, ApiRequest request) {
+  public CompletionStage<SwarmView> viewOrOldest(AsOf moment, ApiRequest request) {
     return index(moment, request)
         .thenCompose(
             index ->
                 view(
                     new AsOf.Event(
-                        Math.max(index, PastViews.earliestIndex(activeSwarm().view().current()))),
+                        Math.max(
+                            index,
+                            PastViews.oldestRestorableIndex(activeSwarm().view().current()))),
                     request));
   }
 

@@ -20,7 +20,7 @@ public final class PastViews {
 
   private PastViews() {}
 
-  public static long earliestIndex(SwarmView current) {
+  public static long oldestRestorableIndex(SwarmView current) {
     var cluster = current.cluster();
     return Math.max(current.horizon().index(), cluster == null ? 0 : cluster.createdIndex());
   }

@@ -224,7 +224,7 @@ public final class ApiServer implements AutoCloseable {
   public void setSocketGroup(String group) throws IOException {
     for (ListenAddress address : addresses()) {
       if (address instanceof ListenAddress.Unix unix) {
-        SocketFile.setGroup(unix.path(), group);
+        SocketFile.setGroupIfExists(unix.path(), group);
       }
     }
   }

@@ -19,15 +19,15 @@ final class JsonBody {
     return parse(body, 400);
   }
 
-  static JsonNode parse(ByteString text, int status) {
+  static JsonNode parse(ByteString text, int errorStatus) {
     try {
       return Json.tree(text);
     } catch (JsonEOFException truncated) {
-      throw new ApiException(status, "unexpected EOF");
+      throw new ApiException(errorStatus, "unexpected EOF");
     } catch (JsonParseException malformed) {
-      throw new ApiException(status, goErrorMessage(text, malformed));
+      throw new ApiException(errorStatus, goErrorMessage(text, malformed));
     } catch (IOException other) {
-      throw new ApiException(status, "invalid JSON");
+      throw new ApiException(errorStatus, "invalid JSON");
     }
   }
 

@@ -61,10 +61,10 @@ final class SocketFile {
   /** Sets mode 0660 and the group that Docker's own socket has, if that group exists. */
   static void restrict(Path path) throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
-    setGroup(path, GROUP);
+    setGroupIfExists(path, GROUP);
   }
 
-  static void setGroup(Path path, String name) throws IOException {
+  static void setGroupIfExists(Path path, String name) throws IOException {
     try {
       GroupPrincipal group =
           path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(name);

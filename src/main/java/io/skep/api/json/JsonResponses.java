@@ -27,14 +27,14 @@ public final class JsonResponses {
 
   /** A response with an array. A long array is encoded incrementally, as the client reads it. */
   public static <T> ApiResponse array(List<T> objects, Function<T, byte[]> json) {
-    List<byte[]> all = new ArrayList<>();
+    List<byte[]> encoded = new ArrayList<>();
     for (long bytes = 0;
         !isStreamed(objects) && bytes <= MAX_BUFFERED_BYTES;
-        bytes += all.getLast().length) {
-      if (all.size() == objects.size()) {
-        return array(all);
+        bytes += encoded.getLast().length) {
+      if (encoded.size() == objects.size()) {
+        return array(encoded);
       }
-      all.add(json.apply(objects.get(all.size())));
+      encoded.add(json.apply(objects.get(encoded.size())));
     }
     return ApiResponse.stream(
         200,
@@ -63,19 +63,19 @@ public final class JsonResponses {
     for (byte[] object : objects) {
       size += object.length;
     }
-    byte[] all = new byte[size];
+    byte[] encoded = new byte[size];
     int at = 0;
-    all[at++] = '[';
+    encoded[at++] = '[';
     for (byte[] object : objects) {
       if (at > 1) {
-        all[at++] = ',';
+        encoded[at++] = ',';
       }
-      System.arraycopy(object, 0, all, at, object.length);
+      System.arraycopy(object, 0, encoded, at, object.length);
       at += object.length;
     }
-    all[at++] = ']';
-    all[at] = '\n';
-    return buffered(all);
+    encoded[at++] = ']';
+    encoded[at] = '\n';
+    return buffered(encoded);
   }
 
   private static ApiResponse buffered(byte[] bytes) {

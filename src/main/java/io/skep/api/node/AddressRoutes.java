@@ -28,16 +28,16 @@ public record AddressRoutes(SwarmLifecycle lifecycle) {
 
   private CompletionStage<ApiResponse> changeAddresses(ApiRequest request) {
     JsonNode body = request.json();
-    AddressChange move =
+    AddressChange change =
         new AddressChange(
             optionalText(body, "address"),
             optionalText(body, "dataPathAddress"),
             parseManagers(body));
-    if (move.address() == null && move.dataPath() == null && move.managers().isEmpty()) {
+    if (change.address() == null && change.dataPath() == null && change.managers().isEmpty()) {
       throw new ApiException(400, "address: missing (expected: an IP address or an interface)");
     }
     return lifecycle
-        .changeAddresses(move, ErrorResponses.commandMeta(request))
+        .changeAddresses(change, ErrorResponses.commandMeta(request))
         .thenApply(
             moved ->
                 ApiResponse.json(

@@ -33,12 +33,12 @@ public final class NetworkCreation implements Handler {
     return engineProxy
         .needsAnyEmulation(request.version(), UNIQUE_NAMES_VERSION, OPTIONAL_IPV4_VERSION)
         .thenCompose(
-            engineTooOld ->
+            isEngineTooOld ->
                 RelayedRequests.send(
                     engineProxy,
                     request,
                     request.rawQuery(),
-                    engineTooOld ? downgradedBody(request) : request.body()))
+                    isEngineTooOld ? downgradedBody(request) : request.body()))
         .thenApply(RelayedRequests::toResponse);
   }
 

@@ -26,8 +26,12 @@ record Operation(String action, String kind, String name, List<String> parameter
       Map<String, String> variables =
           row.method().equals(method) ? row.path().match(segments).orElse(null) : null;
       if (variables != null) {
-        Operation it = row.operation();
-        return new Operation(it.action, it.kind, variables.getOrDefault("name", ""), it.parameters);
+        Operation template = row.operation();
+        return new Operation(
+            template.action,
+            template.kind,
+            variables.getOrDefault("name", ""),
+            template.parameters);
       }
     }
     return new Operation("send", "request", method + " " + target.path(), List.of());

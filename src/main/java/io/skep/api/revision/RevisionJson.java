@@ -24,7 +24,8 @@ final class RevisionJson {
   private RevisionJson() {}
 
   /** {@code before} is the revision to compare with; null if the client may read no earlier one. */
-  static ObjectNode of(Entry entry, @Nullable Revision before, long newest, Differences differ) {
+  static ObjectNode of(
+      Entry entry, @Nullable Revision before, long newestRevision, Differences differ) {
     Revision revision = entry.revision();
     ObjectNode json = Json.object();
     json.put("revision", revision.number());
@@ -54,7 +55,7 @@ final class RevisionJson {
     if (revision.rolloutStatus() != null) {
       json.set("updateStatus", DockerMapper.tree(revision.rolloutStatus()));
     }
-    if (revision.isSuperseded(newest)) {
+    if (revision.isSuperseded(newestRevision)) {
       json.put("superseded", true);
     }
     JsonNode spec = DockerMapper.tree(revision.spec());

@@ -41,7 +41,9 @@ public final class ServiceWarnings {
     Optional.ofNullable(spec.name())
         .flatMap(view::serviceNamed)
         .flatMap(view::service)
-        .ifPresent(entry -> warnings.addAll(CanaryNotices.of(entry.value()))); // on canary updates
+        .ifPresent(
+            entry ->
+                warnings.addAll(CanaryNotices.afterUpdate(entry.value()))); // on canary updates
     if (StoppedLabel.isStopped(spec)) {
       warnings.add(
           "service %s is stopped, and gets no tasks until you run 'skep start %s'"

@@ -24,12 +24,12 @@ record PingHandler(EngineProxy engineProxy, SwarmInfo swarm) implements Handler 
   public CompletionStage<ApiResponse> handle(ApiRequest request) {
     return swarm
         .whenStateKnown()
-        .thenCompose(settled -> engineProxy.freshFacts())
-        .thenApply(facts -> respond(request, facts));
+        .thenCompose(known -> engineProxy.freshFacts())
+        .thenApply(engineFacts -> respond(request, engineFacts));
   }
 
   /** Besides Docker's headers, sends the swarm's ID and the version of its default settings. */
-  private ApiResponse respond(ApiRequest request, EngineFacts facts) {
+  private ApiResponse respond(ApiRequest request, EngineFacts engineFacts) {
     ApiResponse response =
         ApiResponse.text(200, request.method().equals("HEAD") ? "" : "OK")
             .with("Cache-Control", "no-cache, no-store, must-revalidate")
@@ -40,9 +40,9 @@ record PingHandler(EngineProxy engineProxy, SwarmInfo swarm) implements Handler 
     if (id.isPresent()) {
       response = response.with(SwarmHeader.NAME, id.get().value());
     }
-    return facts.builderVersion().isEmpty()
+    return engineFacts.builderVersion().isEmpty()
         ? response
-        : response.with("Builder-Version", facts.builderVersion());
+        : response.with("Builder-Version", engineFacts.builderVersion());
   }
 
   private String state() {

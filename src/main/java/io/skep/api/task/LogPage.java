@@ -100,7 +100,7 @@ final class LogPage {
         readers.execute(() -> readTask(task, requireClient));
       }
     }
-    List<NewestLines.Line> lines = new ArrayList<>(merged.lines());
+    List<NewestLines.Line> lines = new ArrayList<>(merged.oldestFirst());
     Instant oldest = lines.isEmpty() ? before.time() : lines.getFirst().time();
     int sameTimeCount = (int) lines.stream().filter(line -> line.time().equals(oldest)).count();
     // Drop the lines at the cursor's time that the client already has.

@@ -72,7 +72,7 @@ final class LogProgress {
     return failed.size() == opened.size() && failed.stream().anyMatch(isRunning);
   }
 
-  String errors() {
+  String errorText() {
     return errors.values().stream().distinct().collect(Collectors.joining("\n"));
   }
 }

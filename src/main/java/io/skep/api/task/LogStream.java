@@ -180,7 +180,7 @@ final class LogStream implements ViewListener {
         return;
       }
       closed = true;
-      reasons = progress.errors();
+      reasons = progress.errorText();
     }
     if (!reasons.isEmpty()) {
       out.add(frames.error(reasons));

@@ -45,7 +45,7 @@ final class NewestLines {
   /** Adds the lines of another instance, which must not change any more. */
   synchronized void addAll(NewestLines other) {
     other.lastDropped().ifPresent(this::dropUpTo);
-    other.lines().forEach(this::add);
+    other.oldestFirst().forEach(this::add);
   }
 
   private void dropUpTo(Line line) {
@@ -61,7 +61,7 @@ final class NewestLines {
     return Optional.ofNullable(newestDropped);
   }
 
-  synchronized List<Line> lines() {
+  synchronized List<Line> oldestFirst() {
     return List.copyOf(lines);
   }
 }

@@ -52,12 +52,12 @@ public record TimelineRoute(ManagerGate gate) {
         new TimelineReader(
             history,
             // Restores the swarm's state at an index by replaying events onto an earlier state.
-            (index, known) ->
+            (index, earlierView) ->
                 swarm
                     .view()
                     .at(
                         index,
-                        known,
+                        earlierView,
                         last ->
                             history.eventsAfter(
                                 last, Math.clamp(index - last, 1, SwarmHistory.PAGE_SIZE))),
@@ -73,7 +73,7 @@ public record TimelineRoute(ManagerGate gate) {
             .put("until", until)
             .put("more", page.after() > view.horizon().index())
             .put("routine", page.routine());
-    long oldest = PastViews.earliestIndex(view);
+    long oldest = PastViews.oldestRestorableIndex(view);
     Instant oldestTime =
         oldest == view.horizon().index()
             ? view.horizon().time()

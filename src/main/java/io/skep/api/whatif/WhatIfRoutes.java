@@ -34,7 +34,7 @@ public record WhatIfRoutes(ManagerGate gate, Executor diskReadExecutor) {
     // If the requested start is older than the retained history, start at the oldest view.
     return gate.index(from, request)
         .thenCombine(
-            gate.viewAtStart(from, request),
+            gate.viewOrOldest(from, request),
             (requestedIndex, start) ->
                 requestedIndex < start.index() ? new AsOf.Event(start.index()) : from)
         .thenCompose(clampedFrom -> simulate(request, body, clampedFrom));

@@ -103,7 +103,7 @@ public final class EventTree implements AutoCloseable {
   /** Waits for more events, because a file write per commit would slow down the log. */
   private synchronized void awaitBatch() {
     long size = files.range().size();
-    if (!closed && awaitedIndex <= size && log.lastIndex() - size < TilePath.WIDTH) {
+    if (!closed && awaitedIndex <= size && log.lastIndex() - size < TilePath.FULL_WIDTH) {
       try {
         TimeUnit.MILLISECONDS.timedWait(this, BATCH_DELAY_MILLIS);
       } catch (InterruptedException e) {
@@ -195,7 +195,7 @@ public final class EventTree implements AutoCloseable {
 
   /** Returns a tile's hashes; empty if the tree does not reach that far, or they are archived. */
   public Optional<byte[]> tile(int level, TilePath tile) {
-    long end = tile.index() * TilePath.WIDTH + tile.width();
+    long end = tile.index() * TilePath.FULL_WIDTH + tile.width();
     return end <= TreeFiles.hashCount(files.range().size(), level) && files.hasTile(level, tile)
         ? Optional.of(files.tile(level, tile))
         : Optional.empty();
@@ -203,7 +203,7 @@ public final class EventTree implements AutoCloseable {
 
   /** Like {@link #tile}, but returns the leaves' data, each prefixed with a two-byte length. */
   public Optional<byte[]> entries(TilePath tile) {
-    long first = tile.index() * TilePath.WIDTH + 1;
+    long first = tile.index() * TilePath.FULL_WIDTH + 1;
     if (first + tile.width() - 1 > files.range().size() || first <= log.lastArchivedIndex()) {
       return Optional.empty();
     }

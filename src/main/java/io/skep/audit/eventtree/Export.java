@@ -125,7 +125,7 @@ public final class Export {
   }
 
   private void writeKept(Iterator<StoredEvent> remaining) throws IOException {
-    for (int count = 0; count < TilePath.WIDTH && remaining.hasNext(); count++) {
+    for (int count = 0; count < TilePath.FULL_WIDTH && remaining.hasNext(); count++) {
       CanonicalEvent event = CanonicalEvent.of(remaining.next());
       keptGaps.set(Math.toIntExact(keptTree.size()), event.payload() == null);
       keptTree.append(event.leafHash());
@@ -145,17 +145,17 @@ public final class Export {
 
   /** Writes the hashes of the full tiles (level 1), then the line of the last, partial tile. */
   private void writeLeadingTiles() throws IOException {
-    long fullTiles = size / TilePath.WIDTH;
-    for (long tileNumber = archivedIndex / TilePath.WIDTH; tileNumber < fullTiles; ) {
+    long fullTiles = size / TilePath.FULL_WIDTH;
+    for (long tileNumber = archivedIndex / TilePath.FULL_WIDTH; tileNumber < fullTiles; ) {
       TilePath tile = TilePath.containing(tileNumber, fullTiles);
       byte[] hashes = files.tile(1, tile);
-      int skipped = (int) (tileNumber % TilePath.WIDTH);
+      int skipped = (int) (tileNumber % TilePath.FULL_WIDTH);
       out.write(
           ExportLines.tile(
               1, tile, Arrays.copyOfRange(hashes, skipped * Hash.BYTES, hashes.length), ""));
       tileNumber += tile.width() - skipped;
     }
-    int partialWidth = (int) (size % TilePath.WIDTH);
+    int partialWidth = (int) (size % TilePath.FULL_WIDTH);
     if (partialWidth > 0) {
       lastTileEvents = writeTile(fullTiles, partialWidth);
     }
@@ -164,9 +164,9 @@ public final class Export {
 
   private void writeEvents() throws IOException {
     List<CanonicalEvent> events =
-        size - writtenIndex < TilePath.WIDTH
+        size - writtenIndex < TilePath.FULL_WIDTH
             ? lastTileEvents
-            : writeTile(writtenIndex / TilePath.WIDTH, TilePath.WIDTH);
+            : writeTile(writtenIndex / TilePath.FULL_WIDTH, TilePath.FULL_WIDTH);
     for (CanonicalEvent event : events) {
       out.write(ExportLines.event(event.event().toBytes(), event.payload()));
     }
@@ -176,7 +176,7 @@ public final class Export {
   /** Writes the line of a tile of leaf hashes (level 0), and returns its events. */
   private List<CanonicalEvent> writeTile(long tileNumber, int width) throws IOException {
     List<CanonicalEvent> events = new ArrayList<>();
-    new LogPages(log).read(tileNumber * TilePath.WIDTH + 1, width, events::add);
+    new LogPages(log).read(tileNumber * TilePath.FULL_WIDTH + 1, width, events::add);
     BitSet emptied = new BitSet();
     IntStream.range(0, width).filter(at -> events.get(at).payload() == null).forEach(emptied::set);
     TilePath tile = new TilePath(tileNumber, width);

@@ -122,7 +122,10 @@ final class TreeFiles implements SubtreeHashes {
     ByteArrayOutputStream edge = new ByteArrayOutputStream();
     for (int level = 0; hashCount(size, level) > 0; level++) {
       edge.writeBytes(
-          read(level, lastTileStart(size, level), (int) (hashCount(size, level) % TilePath.WIDTH)));
+          read(
+              level,
+              lastTileStart(size, level),
+              (int) (hashCount(size, level) % TilePath.FULL_WIDTH)));
     }
     return edge.toByteArray();
   }
@@ -145,7 +148,7 @@ final class TreeFiles implements SubtreeHashes {
   void restartAt(long size, byte[] edge) throws IOException {
     int at = 0;
     for (int level = 0; hashCount(size, level) > 0; level++) {
-      int length = (int) (hashCount(size, level) % TilePath.WIDTH) * Hash.BYTES;
+      int length = (int) (hashCount(size, level) % TilePath.FULL_WIDTH) * Hash.BYTES;
       Files.write(file(level, size), Arrays.copyOfRange(edge, at, at + length));
       at += length;
     }
@@ -170,12 +173,12 @@ final class TreeFiles implements SubtreeHashes {
   }
 
   private static long lastTileStart(long size, int level) {
-    return hashCount(size, level) / TilePath.WIDTH * TilePath.WIDTH;
+    return hashCount(size, level) / TilePath.FULL_WIDTH * TilePath.FULL_WIDTH;
   }
 
   /** Whether a tile is still stored, and has not been dropped with the archived leaves. */
   boolean hasTile(int level, TilePath tile) {
-    return tile.index() * TilePath.WIDTH >= lastTileStart(archivedLeaves, level);
+    return tile.index() * TilePath.FULL_WIDTH >= lastTileStart(archivedLeaves, level);
   }
 
   /** Returns the current size and subtree roots ("peaks"). Later appends do not change them. */
@@ -259,7 +262,7 @@ final class TreeFiles implements SubtreeHashes {
 
   /** Returns the hashes of a tile, which the tree must have up to the tile's width. */
   byte[] tile(int level, TilePath tile) {
-    return read(level, tile.index() * TilePath.WIDTH, tile.width());
+    return read(level, tile.index() * TilePath.FULL_WIDTH, tile.width());
   }
 
   private synchronized byte[] read(int level, long first, int count) {

@@ -41,17 +41,18 @@ public final class DeploymentSummary {
         .toList();
   }
 
-  static EventSummary of(String actor, SwarmView after, String id, DeploymentEvent event) {
+  static EventSummary of(String actor, SwarmView viewAfter, String id, DeploymentEvent event) {
     String subject =
         "deployment %s (%s)"
             .formatted(
-                after.shared().nameOf(EntityKind.DEPLOYMENT, id).orElse(""),
+                viewAfter.shared().nameOf(EntityKind.DEPLOYMENT, id).orElse(""),
                 DisplayNames.shortId(id));
     return switch (event) {
       case DeploymentStarted it -> new EventSummary(actor, subject, "started", startDetail(it));
       case StepFinished it
           when it.problem() == null && it.object().startsWith(ContainerStep.STEP_NAME_PREFIX) ->
-          new EventSummary(actor, subject, "", it.object() + containerStepOutcome(after, id, it));
+          new EventSummary(
+              actor, subject, "", it.object() + containerStepOutcome(viewAfter, id, it));
       case StepFinished it ->
           new EventSummary(
               actor,
@@ -71,8 +72,8 @@ public final class DeploymentSummary {
   }
 
   /** Describes a step that stops or starts a Compose container which a service replaces. */
-  private static String containerStepOutcome(SwarmView after, String id, StepFinished step) {
-    return after
+  private static String containerStepOutcome(SwarmView viewAfter, String id, StepFinished step) {
+    return viewAfter
         .shared()
         .deployments()
         .get(new DeploymentId(id))

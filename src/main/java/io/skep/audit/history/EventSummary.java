@@ -354,7 +354,10 @@ public record EventSummary(
     String revision = " (revision " + current.revision() + ")";
     if (old == null) {
       return new EventSummary(
-          actor, subject, "created", SpecDiff.image(EventJson.toTree(current.spec())) + revision);
+          actor,
+          subject,
+          "created",
+          SpecDiff.describeImage(EventJson.toTree(current.spec())) + revision);
     }
     List<Difference> changed = differ.between(old.spec(), current.spec());
     return switch (event) {

@@ -48,7 +48,7 @@ public record Revision(
   /** Describes the changes since the previous revision; for the first revision, its image. */
   public String describeChanges(@Nullable Revision before, Differences differ) {
     if (before == null) {
-      return SpecDiff.image(EventJson.toTree(spec));
+      return SpecDiff.describeImage(EventJson.toTree(spec));
     }
     List<Difference> differences = differ.between(before.spec(), spec);
     return differences.isEmpty() && origin == Origin.UPDATED && spec.runsToCompletion() // a job
@@ -63,15 +63,15 @@ public record Revision(
     return rolloutUntil < newest && rolloutStatus != null && inProgress.is(rolloutStatus.state());
   }
 
-  Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth) {
-    return with(newOutcome, newAuth, rolloutUntil);
+  Revision with(@Nullable UpdateStatus newStatus, @Nullable Sealed newAuth) {
+    return with(newStatus, newAuth, rolloutUntil);
   }
 
   Revision withRolloutUntil(long later) {
     return with(rolloutStatus, registryAuth, later);
   }
 
-  private Revision with(@Nullable UpdateStatus newOutcome, @Nullable Sealed newAuth, long until) {
+  private Revision with(@Nullable UpdateStatus newStatus, @Nullable Sealed newAuth, long until) {
     return new Revision(
         number,
         index,
@@ -82,7 +82,7 @@ public record Revision(
         changesApplication,
         spec,
         newAuth,
-        newOutcome,
+        newStatus,
         until);
   }
 }

@@ -21,23 +21,23 @@ final class RevisionCursor {
   private @Nullable Iterator<RevisionEvent> earlierEvents;
 
   /** A revision, and the sequence number of the event that created it. */
-  record Position(long revision, long sequenceNr, RevisionInfo mark) {
+  record Position(long revision, long sequenceNr, RevisionInfo info) {
     /** Returns the first revision of the series that ends here; this revision if none does. */
     long seriesStart() {
-      Automatic automatic = mark.automatic();
+      Automatic automatic = info.automatic();
       return automatic == null ? revision : automatic.since();
     }
   }
 
   /** An event that creates a revision. The info says whether the update was automatic. */
-  record RevisionEvent(long sequenceNr, RevisionInfo mark) {
+  record RevisionEvent(long sequenceNr, RevisionInfo info) {
     static Optional<RevisionEvent> of(StoredEvent event) {
       return RevisionInfo.of(LoggedEvents.of(event).recorded())
-          .map(mark -> new RevisionEvent(event.sequenceNr(), mark));
+          .map(info -> new RevisionEvent(event.sequenceNr(), info));
     }
 
     Position position(long countedRevision) {
-      return new Position(mark.revisionOr(countedRevision), sequenceNr, mark);
+      return new Position(info.revisionOr(countedRevision), sequenceNr, info);
     }
   }
 

@@ -83,11 +83,11 @@ public final class ServiceRevisions {
   private static long countRevisions(RevisionEvent last, Iterator<RevisionEvent> earlier) {
     long laterCount = 0;
     RevisionEvent revisionEvent = last;
-    while (revisionEvent.mark().automatic() == null && earlier.hasNext()) {
+    while (revisionEvent.info().automatic() == null && earlier.hasNext()) {
       revisionEvent = earlier.next();
       laterCount++;
     }
-    return revisionEvent.mark().revisionOr(1) + laterCount;
+    return revisionEvent.info().revisionOr(1) + laterCount;
   }
 
   public long newest() {
@@ -128,7 +128,7 @@ public final class ServiceRevisions {
               .between(sequenceNr, sequenceNr)
               .findFirst()
               .flatMap(RevisionEvent::of)
-              .filter(revisionEvent -> revisionEvent.mark().automatic() != null)
+              .filter(revisionEvent -> revisionEvent.info().automatic() != null)
               .map(revisionEvent -> revisionEvent.position(revision));
       if (probe.isEmpty() || probe.get().revision() >= revision) {
         return probe.filter(position -> position.revision() == revision);
@@ -194,7 +194,7 @@ public final class ServiceRevisions {
     int unmarked = 0;
     while (next.isPresent() && spans.size() < limit && unmarked < MAX_UNMARKED_PER_PAGE) {
       Position last = next.get();
-      boolean collapses = collapse && last.mark().isRunOrScaling();
+      boolean collapses = collapse && last.info().isRunOrScaling();
       long first = collapses ? last.seriesStart() : last.revision();
       next = cursor.backTo(first - 1);
       while (collapses && continuesSeries(next, last) && ++unmarked < MAX_UNMARKED_PER_PAGE) {
@@ -209,7 +209,7 @@ public final class ServiceRevisions {
   }
 
   private static boolean continuesSeries(Optional<Position> earlier, Position last) {
-    return earlier.isPresent() && earlier.get().mark().kind() == last.mark().kind();
+    return earlier.isPresent() && earlier.get().info().kind() == last.info().kind();
   }
 
   private Stream<Entry> entries(List<Span> spans) {
@@ -269,7 +269,7 @@ public final class ServiceRevisions {
   private long lastChangeBefore(Position position) {
     RevisionCursor cursor = new RevisionCursor(events, lowestSequenceNr, position);
     Optional<Position> at = cursor.backTo(position.revision() - 1);
-    while (at.isPresent() && !at.get().mark().setsPreviousSpec()) {
+    while (at.isPresent() && !at.get().info().setsPreviousSpec()) {
       at = cursor.backTo(at.get().seriesStart() - 1);
     }
     return at.map(Position::revision).orElse(lowestSequenceNr > 1 ? 0 : 1L);

@@ -24,7 +24,7 @@ public final class SpecDiff {
     return diff.changes;
   }
 
-  static String image(JsonNode spec) {
+  static String describeImage(JsonNode spec) {
     String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText("(none)");
     return "image " + ImageName.withoutDigest(image);
   }

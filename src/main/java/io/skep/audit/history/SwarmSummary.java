@@ -17,13 +17,17 @@ final class SwarmSummary {
   private SwarmSummary() {}
 
   static EventSummary of(
-      String actor, SwarmView before, LoggedEvent logged, ClusterEvent event, Differences differ) {
+      String actor,
+      SwarmView viewBefore,
+      LoggedEvent logged,
+      ClusterEvent event,
+      Differences differ) {
     return switch (event) {
       // A branch marks where a restore or --force-new-cluster made the log diverge from its copies.
       case ClusterEvent.SwarmUpdated(var spec, Branch branch) when branch != null ->
           new EventSummary(actor, SWARM, "", "the log branches after event " + branch.after());
-      case ClusterEvent.SwarmUpdated it when before.cluster() != null -> {
-        List<Difference> changed = differ.between(before.cluster().value().spec(), it.spec());
+      case ClusterEvent.SwarmUpdated it when viewBefore.cluster() != null -> {
+        List<Difference> changed = differ.between(viewBefore.cluster().value().spec(), it.spec());
         yield changed.isEmpty() && CauseOfEvent.isRestore(logged)
             ? new EventSummary(actor, SWARM, "restored", "")
             : EventSummary.withDifferences(actor, SWARM, "updated", changed, "");

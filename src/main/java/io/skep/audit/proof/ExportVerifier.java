@@ -124,12 +124,12 @@ public final class ExportVerifier {
       return ExportStart.FIRST_EVENT;
     }
     long after = header.path("after").asLong();
-    if (after <= 0 || after > size || after % TilePath.WIDTH != 0) {
+    if (after <= 0 || after > size || after % TilePath.FULL_WIDTH != 0) {
       throw new IllegalArgumentException(
           "after: "
               + after
               + " (expected: a multiple of "
-              + TilePath.WIDTH
+              + TilePath.FULL_WIDTH
               + " up to "
               + size
               + ")");
@@ -287,20 +287,20 @@ public final class ExportVerifier {
 
   /** Reads the tiles before the first event, and returns the Merkle root that they yield. */
   private Hash readLeadingTiles() throws IOException, VerificationException {
-    long fullTiles = checkpoint.size() / TilePath.WIDTH;
-    long first = start.archivedIndex() / TilePath.WIDTH;
+    long fullTiles = checkpoint.size() / TilePath.FULL_WIDTH;
+    long first = start.archivedIndex() / TilePath.FULL_WIDTH;
     CompactRange treeOfTiles = CompactRange.of(first, start.tree().peaks());
     for (long block = first; block < fullTiles; block = first + tileRoots.size()) {
       tileRoots.addAll(
-          readTile(1, TilePath.containing(block, fullTiles), (int) (block % TilePath.WIDTH))
+          readTile(1, TilePath.containing(block, fullTiles), (int) (block % TilePath.FULL_WIDTH))
               .hashes());
     }
     tileRoots.forEach(treeOfTiles::append);
-    int partialWidth = (int) (checkpoint.size() % TilePath.WIDTH);
+    int partialWidth = (int) (checkpoint.size() % TilePath.FULL_WIDTH);
     if (partialWidth > 0) {
       lastTile = readTile(0, new TilePath(fullTiles, partialWidth), 0);
     }
-    CompactRange all = CompactRange.of(fullTiles * TilePath.WIDTH, treeOfTiles.peaks());
+    CompactRange all = CompactRange.of(fullTiles * TilePath.FULL_WIDTH, treeOfTiles.peaks());
     lastTile.hashes().forEach(all::append);
     return all.root();
   }
@@ -329,15 +329,16 @@ public final class ExportVerifier {
 
   /** Returns the expected hashes of the next tile of events. */
   private Tile nextTile(boolean tilesMatchRoot) throws IOException, VerificationException {
-    int block = (int) ((tree.size() - start.archivedIndex()) / TilePath.WIDTH);
+    int block = (int) ((tree.size() - start.archivedIndex()) / TilePath.FULL_WIDTH);
     if (block == tileRoots.size()) {
       return lastTile;
     }
-    Tile tile = readTile(0, new TilePath(tree.size() / TilePath.WIDTH, TilePath.WIDTH), 0);
+    Tile tile =
+        readTile(0, new TilePath(tree.size() / TilePath.FULL_WIDTH, TilePath.FULL_WIDTH), 0);
     if (tilesMatchRoot && !Hash.root(tile.hashes()).equals(tileRoots.get(block))) {
       throw new VerificationException(
           "the hashes of events %d to %d were changed"
-              .formatted(tree.size() + 1, tree.size() + TilePath.WIDTH));
+              .formatted(tree.size() + 1, tree.size() + TilePath.FULL_WIDTH));
     }
     return tile;
   }

@@ -16,7 +16,7 @@ public record ExportedEvent(EventRecord event, byte @Nullable [] payload) {
       throws IOException, VerificationException {
     ExportReader in = new ExportReader(file);
     for (ExportReader.Line line = in.next(); line != ExportReader.NoLine.END; line = in.next()) {
-      if ((line instanceof ExportReader.RepeatedEvent kept ? kept.event() : line)
+      if ((line instanceof ExportReader.RepeatedEvent repeated ? repeated.event() : line)
           instanceof ExportReader.Event next) {
         // An event's metadata is stored as its leaf in the log's Merkle tree.
         reader.accept(new ExportedEvent(EventRecord.parse(next.leaf()), next.payload()));

@@ -11,15 +11,15 @@ public record TilePath(long index, int width) {
   /** How many levels of the binary tree a tile spans. */
   public static final int HEIGHT = 8;
 
-  public static final int WIDTH = 1 << HEIGHT;
+  public static final int FULL_WIDTH = 1 << HEIGHT;
 
   private static final Pattern PATH =
       Pattern.compile("((?:x\\d{3}/){0,4}\\d{3})(?:\\.p/([1-9]\\d{0,2}))?");
 
   public TilePath {
-    if (index < 0 || width < 1 || width > WIDTH) {
+    if (index < 0 || width < 1 || width > FULL_WIDTH) {
       throw new IllegalArgumentException(
-          "tile: " + index + " of width " + width + " (expected: 1 to " + WIDTH + ")");
+          "tile: " + index + " of width " + width + " (expected: 1 to " + FULL_WIDTH + ")");
     }
   }
 
@@ -30,7 +30,7 @@ public record TilePath(long index, int width) {
       TilePath parsed =
           new TilePath(
               Long.parseLong(parts.group(1).replaceAll("[x/]", "")),
-              parts.group(2) == null ? WIDTH : Integer.parseInt(parts.group(2)));
+              parts.group(2) == null ? FULL_WIDTH : Integer.parseInt(parts.group(2)));
       if (parsed.toString().equals(path)) {
         return parsed;
       }
@@ -41,8 +41,8 @@ public record TilePath(long index, int width) {
 
   /** Returns the tile that contains a given hash of a level. */
   public static TilePath containing(long hashIndex, long hashesInLevel) {
-    long index = hashIndex / WIDTH;
-    return new TilePath(index, (int) Math.min(WIDTH, hashesInLevel - index * WIDTH));
+    long index = hashIndex / FULL_WIDTH;
+    return new TilePath(index, (int) Math.min(FULL_WIDTH, hashesInLevel - index * FULL_WIDTH));
   }
 
   @Override
@@ -51,6 +51,6 @@ public record TilePath(long index, int width) {
     for (long rest = index / 1000; rest > 0; rest /= 1000) {
       path.insert(0, "x%03d/".formatted(rest % 1000));
     }
-    return width == WIDTH ? path.toString() : path + ".p/" + width;
+    return width == FULL_WIDTH ? path.toString() : path + ".p/" + width;
   }
 }

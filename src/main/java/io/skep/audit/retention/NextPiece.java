@@ -17,7 +17,7 @@ record NextPiece(long from, long last, long overhead, long firstRestorable, long
   /** A piece of this many events takes a few seconds to read. */
   private static final long TARGET_EVENTS = 250_000;
 
-  private static final int TILE_WIDTH = TilePath.WIDTH;
+  private static final int TILE_WIDTH = TilePath.FULL_WIDTH;
 
   /** Archiving shrinks the log to this share of its size limit, so no new piece is due at once. */
   private static final double TARGET_FILL = 0.9;

@@ -4,7 +4,7 @@ package io.skep.audit.stats;
 record TaskCounts(long desired, long running) {
   static final TaskCounts NONE = new TaskCounts(0, 0);
 
-  boolean shouldRun() {
+  boolean hasDesiredTasks() {
     return desired > 0;
   }
 

@@ -107,7 +107,7 @@ final class TrackedService {
 
   /** Records the recovery time if the service was failing. */
   void markRecovered(long time) {
-    if (failingSince != null && taskCounts.shouldRun()) {
+    if (failingSince != null && taskCounts.hasDesiredTasks()) {
       weeks.tallyAt(name, failingSince).recoveries.add(Math.max(0, time - failingSince));
     }
     failingSince = null;

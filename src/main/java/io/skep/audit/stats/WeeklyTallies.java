@@ -54,7 +54,7 @@ final class WeeklyTallies {
   void addTime(String service, TaskCounts counts, long from, long to) {
     long first = Math.clamp(Math.min(from, to), start, end);
     long last = Math.clamp(Math.max(from, to), start, end);
-    while (counts.shouldRun() && first < last) {
+    while (counts.hasDesiredTasks() && first < last) {
       long next = Math.min(last, mondayOf(first) + WEEK_MILLIS);
       long time = from < to ? millisOutsideGaps(first, next) : -millisOutsideGaps(first, next);
       WeekTally tally = tallyAt(service, first);

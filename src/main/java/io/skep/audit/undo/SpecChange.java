@@ -13,17 +13,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An object's spec before (null if it was created) and after an event that is to be undone. */
-record SpecChange(@Nullable Record old, Record changed) {
+record SpecChange(@Nullable Record oldSpec, Record newSpec) {
   /**
    * Returns this change as if it had come after everything that automation (autoscaling, image
    * tracking, rebalancing) has done up to the current spec. So automation never conflicts with the
    * undo, and its work stays unless this change enabled it or set the same field.
    */
   SpecChange rebasedOnto(Record currentSpec) {
-    if (!(currentSpec instanceof ServiceSpec current && changed instanceof ServiceSpec service)) {
+    if (!(currentSpec instanceof ServiceSpec current && newSpec instanceof ServiceSpec service)) {
       return this;
     }
-    ServiceSpec before = old instanceof ServiceSpec spec ? spec : null;
+    ServiceSpec before = oldSpec instanceof ServiceSpec spec ? spec : null;
     boolean keepsRestart = before == null || !isLastRestart(before, service, current);
     ServiceSpec after = withCurrentMarkers(service, current, keepsRestart);
     if (Autoscaling.isRequested(current)
@@ -37,7 +37,7 @@ record SpecChange(@Nullable Record old, Record changed) {
     }
     if (ImageTracking.isRequested(current)
         && ImageTracking.isRequested(after)
-        && tag(current).equals(tag(after))) {
+        && imageTag(current).equals(imageTag(after))) {
       before =
           before != null && before.image().equals(after.image())
               ? before.withImage(current.image())
@@ -84,7 +84,7 @@ record SpecChange(@Nullable Record old, Record changed) {
             : withRebalanceMarker;
   }
 
-  private static String tag(ServiceSpec spec) {
+  private static String imageTag(ServiceSpec spec) {
     return spec.image().replaceFirst("@.*", "");
   }
 }

@@ -23,35 +23,35 @@ final class SpecMerge {
   }
 
   /** Reverts the change from {@code before} to {@code after}, except in {@link #conflicts}. */
-  Record revert(Record current, Record old, Record changed) {
+  Record revert(Record current, Record before, Record after) {
     JsonNode merged =
-        revert("", SpecJson.tree(current), SpecJson.tree(old), SpecJson.tree(changed));
+        revert("", SpecJson.tree(current), SpecJson.tree(before), SpecJson.tree(after));
     return SpecJson.read(merged, current.getClass());
   }
 
-  private JsonNode revert(String path, JsonNode current, JsonNode old, JsonNode changed) {
-    if (old.equals(changed) || current.equals(old)) {
+  private JsonNode revert(String path, JsonNode current, JsonNode before, JsonNode after) {
+    if (before.equals(after) || current.equals(before)) {
       return current;
     }
-    if (current.equals(changed)) {
-      return old;
+    if (current.equals(after)) {
+      return before;
     }
     if (path.endsWith("/ContainerSpec/Env") && !current.isObject()) {
       ArrayNode variables = JsonNodeFactory.instance.arrayNode();
-      revert(path, byName(current), byName(old), byName(changed)).forEach(variables::add);
+      revert(path, byName(current), byName(before), byName(after)).forEach(variables::add);
       return variables;
     }
-    if (!current.isObject() || !old.isObject() || !changed.isObject()) {
+    if (!current.isObject() || !before.isObject() || !after.isObject()) {
       conflicts.add(path);
       return current;
     }
     ObjectNode merged = current.deepCopy();
     Set<String> names = new TreeSet<>();
-    old.fieldNames().forEachRemaining(names::add);
-    changed.fieldNames().forEachRemaining(names::add);
+    before.fieldNames().forEachRemaining(names::add);
+    after.fieldNames().forEachRemaining(names::add);
     for (String name : names) {
       JsonNode part =
-          revert(path + "/" + name, current.path(name), old.path(name), changed.path(name));
+          revert(path + "/" + name, current.path(name), before.path(name), after.path(name));
       if (part.isMissingNode()) {
         merged.remove(name);
       } else {

@@ -72,12 +72,12 @@ public record UndoPlan(List<Step> steps, List<String> conflicts, List<String> no
         .filter(event -> !isRoutineAutomation(event))
         .forEachOrdered(
             event -> {
-              SwarmView earlier = viewBefore.apply(event.index());
-              SwarmView later = earlier.apply(event);
+              SwarmView before = viewBefore.apply(event.index());
+              SwarmView after = before.apply(event);
               if (event.kind() == EntityKind.VOLUME) {
-                volumes.revert(event, earlier, later);
+                volumes.revert(event, before, after);
               } else {
-                planner.revert(event, new SpecLookup(earlier), new SpecLookup(later));
+                planner.revert(event, new SpecLookup(before), new SpecLookup(after));
               }
             });
     return volumes.addTo(planner.plan());

@@ -89,21 +89,21 @@ final class UndoPlanner {
   private Optional<Target> revertChange(SpecChange logged, Target object) {
     Record currentSpec = object.spec();
     if (currentSpec == null) {
-      return logged.old() == null ? Optional.empty() : conflict(object + " was removed since");
+      return logged.oldSpec() == null ? Optional.empty() : conflict(object + " was removed since");
     }
     // so that autoscaling and the like cause no conflict
     SpecChange change = logged.rebasedOnto(currentSpec);
-    Record before = change.old(); // changed() is the spec after the event
+    Record before = change.oldSpec(); // changed() is the spec after the event
     if (before == null) {
-      return SpecLookup.same(currentSpec, change.changed())
+      return SpecLookup.same(currentSpec, change.newSpec())
           ? Optional.of(object.with(null))
           : conflict(
               object
                   + " was changed since: "
-                  + Difference.summary(differences(change.changed(), currentSpec)));
+                  + Difference.summary(differences(change.newSpec(), currentSpec)));
     }
     SpecMerge merge = new SpecMerge();
-    Record merged = merge.revert(currentSpec, before, change.changed());
+    Record merged = merge.revert(currentSpec, before, change.newSpec());
     merge.conflicts().forEach(path -> conflicts.add(object + " has another " + path + " since"));
     return Optional.of(object.with(merged));
   }

@@ -25,16 +25,16 @@ public final class LoadMeter implements LoadSource {
   }
 
   private final Engines engines;
-  private final Prometheus prometheusUrl;
+  private final Prometheus prometheus;
 
-  public LoadMeter(Engines engines, String prometheusUrl) {
+  public LoadMeter(Engines engines, String prometheus) {
     this.engines = engines;
-    this.prometheusUrl = new Prometheus(prometheusUrl);
+    this.prometheus = new Prometheus(prometheus);
   }
 
   @Override
   public Load measure(LoadRequest request) throws IOException, InterruptedException {
-    double queryResult = request.query().isEmpty() ? 0 : prometheusUrl.value(request.query());
+    double queryResult = request.query().isEmpty() ? 0 : prometheus.value(request.query());
     List<TaskUsage> usages = usages(request.sample());
     return new Load(
         usages.stream().mapToDouble(TaskUsage::cpu).average().orElse(0),

@@ -117,10 +117,11 @@ public final class ImageBuilder {
         }
       }
       build.remove("tags");
-      service.put("image", BuildTag.of(image, buildId));
+      service.put("image", BuildTag.forImage(image, buildId));
       Stream.concat(Stream.of(image), extraTags(image).stream())
           .forEach(
-              name -> builtImageTags.put(ImageName.familiar(name), BuildTag.of(image, buildId)));
+              name ->
+                  builtImageTags.put(ImageName.familiar(name), BuildTag.forImage(image, buildId)));
     }
     return model;
   }

@@ -206,11 +206,11 @@ public final class StackBuild implements AutoCloseable {
   }
 
   private String buildTag(String image) {
-    return BuildTag.of(image, buildId);
+    return BuildTag.forImage(image, buildId);
   }
 
   private String previousImageTag(String image) {
-    return BuildTag.of(ImageName.familiar(image) + "-earlier", buildId);
+    return BuildTag.forImage(ImageName.familiar(image) + "-earlier", buildId);
   }
 
   private boolean hasOwnBuild(ApiClient client, String image) {

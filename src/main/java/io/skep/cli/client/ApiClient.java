@@ -186,7 +186,7 @@ public final class ApiClient implements AutoCloseable {
   public boolean hasAdoptedDefault(Default changed) {
     try (Response response = open("/_ping")) {
       String header = String.valueOf(response.getHeader(Default.HEADER));
-      return changed.isNewIn(
+      return changed.isAdoptedIn(
           header.matches("\\d{1,4}") ? Integer.parseInt(header) : releaseFormat(response));
     }
   }

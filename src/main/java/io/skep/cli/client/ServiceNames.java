@@ -52,11 +52,11 @@ public final class ServiceNames {
       throw new CommandFailed(name + " is both a stack and a service; add --stack or --service");
     }
     return named.isEmpty() || (prefersStack && !ofStack.isEmpty())
-        ? ofStack.stream().map(each -> match(each, false))
-        : named.stream().map(each -> match(each, true));
+        ? ofStack.stream().map(each -> selected(each, false))
+        : named.stream().map(each -> selected(each, true));
   }
 
-  private static SelectedService match(Entry service, boolean isNamed) {
+  private static SelectedService selected(Entry service, boolean isNamed) {
     String stack = service.stack().isEmpty() ? service.name() : service.stack();
     return new SelectedService(service.id(), service.name(), stack, isNamed);
   }

@@ -34,11 +34,11 @@ record ChosenFiles(Path directory, List<Path> compose, List<Path> env) {
             ? defaultComposeFiles(shell, orDotEnv(shell, envFiles, shell.directory()), warn)
             : paths(shell, compose);
     Path first = files.getFirst();
-    boolean piped =
+    boolean isPiped =
         first.equals(STANDARD_INPUT)
             || first.startsWith("/dev/stdin")
             || !Files.isRegularFile(first);
-    Path directory = piped ? shell.directory() : Objects.requireNonNull(first.getParent());
+    Path directory = isPiped ? shell.directory() : Objects.requireNonNull(first.getParent());
     if (compose.isEmpty()) {
       envFiles = orDotEnv(shell, envFiles, shell.directory());
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 record ComposeTool(
     ProcessContext shell, ComposeSources sources, List<String> program, boolean isVersion1) {
-  private static final Pattern SKEP_EXTENSION = Pattern.compile("x-skep(?!-format|-context)");
+  private static final Pattern X_SKEP_KEY = Pattern.compile("x-skep(?!-format|-context)");
 
   /** Warnings about Compose's own behavior, which do not apply to a swarm. */
   private static final Pattern IRRELEVANT_WARNINGS =
@@ -76,7 +76,7 @@ record ComposeTool(
   }
 
   private boolean mayHaveSkepExtensions() {
-    return sources.scan().fileTexts().values().stream().anyMatch(SKEP_EXTENSION.asPredicate());
+    return sources.scan().fileTexts().values().stream().anyMatch(X_SKEP_KEY.asPredicate());
   }
 
   private boolean mayHaveClusterVolumes(JsonNode model) {

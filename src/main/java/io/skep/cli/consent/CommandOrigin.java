@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * inherits that terminal, and must not block on a prompt that its author has never seen.
  */
 final class CommandOrigin {
-  private static final Pattern SKEP_COMMAND =
+  private static final Pattern OWN_COMMAND =
       Pattern.compile("(^|[/\\s\\x00])(skep|io\\.skep\\.\\S*Main)[ \\x00]+[-a-z]");
 
   private CommandOrigin() {}
@@ -35,7 +35,7 @@ final class CommandOrigin {
         leader = ProcessStat.of(leader.parent()).leader();
       }
       return !leader.isChildOf("sshd")
-          && SKEP_COMMAND.matcher(read(leader.group(), "cmdline")).find();
+          && OWN_COMMAND.matcher(read(leader.group(), "cmdline")).find();
     } catch (IOException _) {
       return Terminal.isAttached(); // Without /proc, fall back to checking for a terminal.
     }

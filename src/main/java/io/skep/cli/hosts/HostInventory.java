@@ -87,7 +87,7 @@ final class HostInventory implements AutoCloseable {
     }
     factsByHost.forEach(
         (host, facts) -> {
-          if (!named.contains(host.address()) && !facts.has(HostFacts.NODE_ID)) {
+          if (!named.contains(host.address()) && !facts.hasFact(HostFacts.NODE_ID)) {
             notes.add(
                 "Left out: "
                     + host.userAndHost()

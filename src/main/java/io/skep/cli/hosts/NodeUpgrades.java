@@ -70,7 +70,7 @@ public record NodeUpgrades(
   }
 
   private void requireUpgradable(ListedNode node, HostFacts host) {
-    if (host.has("other-skep")) { // A skep program that is not from the package.
+    if (host.hasFact("other-skep")) { // A skep program that is not from the package.
       throw new CommandFailed(
           node.name() + " has not got Skep from the Debian package; upgrade it by hand");
     }

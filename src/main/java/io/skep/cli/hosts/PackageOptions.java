@@ -139,7 +139,7 @@ public final class PackageOptions {
     }
     return Optional.of(
             host.userAndHost() + ": apt knows no package skep; give --package or --apt-source")
-        .filter(_ -> !buildsFromCheckout() && source.isEmpty() && !host.has("apt-candidate"));
+        .filter(_ -> !buildsFromCheckout() && source.isEmpty() && !host.hasFact("apt-candidate"));
   }
 
   String describePackage(HostFacts host) {

@@ -123,7 +123,7 @@ final class RemoteHost implements AutoCloseable {
         facts
             .withValue(HostFacts.CLOCK_OFFSET, String.valueOf(offset))
             .withValue(HostFacts.SSH_ADDRESS, shell.serverAddress());
-    if (!facts.has("skep")) { // Skep is not installed
+    if (!facts.hasFact("skep")) { // Skep is not installed
       return facts;
     }
     // Waits for a join that an interrupted run may have started; "" means nothing to wait for.

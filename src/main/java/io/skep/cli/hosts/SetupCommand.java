@@ -185,7 +185,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupPlan plan = SetupPlan.of(request.get(), inventory.swarm());
     List<String> refusals = new ArrayList<>(plan.refusals());
     request.get().newHosts(inventory.swarm()).stream()
-        .filter(host -> !host.has("skep") && plan.refusals().isEmpty()) // lacks Skep
+        .filter(host -> !host.hasFact("skep") && plan.refusals().isEmpty()) // lacks Skep
         .forEach(host -> packages.whyUnavailable(host).ifPresent(refusals::add));
     ProxyStack.otherProxy(services)
         .filter(_ -> proxy != null)

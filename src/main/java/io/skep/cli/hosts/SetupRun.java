@@ -116,7 +116,7 @@ final class SetupRun {
     List<Step> newHosts =
         steps(JoinMode.CREATES, JoinMode.JOINS_AS_MANAGER, JoinMode.JOINS_AS_WORKER);
     List<HostFacts> withoutSkep =
-        newHosts.stream().map(Step::host).filter(host -> !host.has("skep")).toList();
+        newHosts.stream().map(Step::host).filter(host -> !host.hasFact("skep")).toList();
     packages.buildMissingPackages(withoutSkep, this::printLine);
     if (!withoutSkep.isEmpty()) {
       printLine("Bringing the package to the hosts");
@@ -126,7 +126,7 @@ final class SetupRun {
     Stream.concat(
             prepared.stream(),
             newHosts.stream()
-                .filter(step -> step.host().has("skep"))
+                .filter(step -> step.host().hasFact("skep"))
                 .map(step -> new PackageOptions.StagedPackage("", step.host().get("skep"), "")))
         .filter(
             each ->
@@ -220,7 +220,7 @@ final class SetupRun {
     Set<String> newOrPromoted =
         Stream.concat(
                 members.entrySet().stream()
-                    .filter(each -> !inventory.facts(each.getKey()).has(HostFacts.NODE_ID))
+                    .filter(each -> !inventory.facts(each.getKey()).hasFact(HostFacts.NODE_ID))
                     .map(Map.Entry::getValue),
                 plan.promotions().stream().map(ListedNode::id))
             .collect(Collectors.toSet());

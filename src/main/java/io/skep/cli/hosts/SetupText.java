@@ -48,10 +48,10 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
   String describeSteps(Step step) {
     List<String> steps = new ArrayList<>();
     if (step.joinMode() != SetupPlan.JoinMode.IS_MEMBER) {
-      if (!step.host().has("engine")) {
+      if (!step.host().hasFact("engine")) {
         steps.add("install Docker");
       }
-      if (!step.host().has("skep")) {
+      if (!step.host().hasFact("skep")) {
         steps.add("install " + packages.describePackage(step.host()));
       }
     }
@@ -72,7 +72,7 @@ record SetupText(SetupPlan plan, boolean isNewSwarm, boolean wantsProxy, Package
       out.println(
           "Firewalls must allow these ports between the hosts: 2377, 2378, 7946/tcp and 4789, 4790/udp.");
       for (Step step : plan.steps()) {
-        if (step.host().has("firewall")) {
+        if (step.host().hasFact("firewall")) {
           out.printf(
               "%s runs %s, which this command does not change; the manual's page on firewalls has the rules.%n",
               step.host().hostname(), step.host().get("firewall"));

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Sets up and runs backups on managers, encrypted for an age key that only this machine stores. */
-record SwarmBackups(String context, Consumer<String> progress) {
+record SwarmBackups(String contextName, Consumer<String> progress) {
   private static final String REMOTE_DIRECTORY = "/var/backups/skep";
 
   static Path keyDirectory() {
@@ -38,7 +38,7 @@ record SwarmBackups(String context, Consumer<String> progress) {
       if (!recipient.matches("age1[0-9a-z]{20,}") || result.path("key").asText().isEmpty()) {
         throw manager.failure("skep backup has printed no key");
       }
-      Path file = keyDirectory().resolve(context + "-" + recipient.substring(4, 12) + ".key");
+      Path file = keyDirectory().resolve(contextName + "-" + recipient.substring(4, 12) + ".key");
       Files.createDirectories(keyDirectory());
       String text = "# public key: " + recipient + "\n" + result.path("key").asText() + "\n";
       AtomicFile.replace(file, text.getBytes(UTF_8), AtomicFile.PRIVATE);

@@ -78,7 +78,7 @@ public final class CanaryRules {
             .anyMatch(
                 old ->
                     old.selects(volume.spec())
-                        && !volume.mode().allowsTogether(mount.writes(), old.writes()))) {
+                        && !volume.mode().allowsSharing(mount.writes(), old.writes()))) {
           return Optional.of(
               SpecFault.malformed(
                   ("a canary cannot use volume %s beside the old task, as it has sharing %s"

@@ -131,7 +131,7 @@ public final class LimitRules {
     Demand requested = Demand.ofService(size, tasks);
     Limit countLimit = spec.runsToCompletion() ? Limit.COMPLETIONS : Limit.REPLICAS;
     boolean overLimit =
-        tasks > limits.max(countLimit) || requested.check(limits, Demand.NONE).isPresent();
+        tasks > limits.max(countLimit) || requested.checkGrowth(limits, Demand.NONE).isPresent();
     return overLimit && !global && view.services().containsKey(id)
         ? Demand.ofService(size, Math.min(tasks, view.tasksOf(id).size()))
         : requested;

@@ -97,13 +97,13 @@ public final class NetworkRules {
         spec.requestedVxlans().stream().filter(view.shared().addresses()::isVxlanTaken).findFirst();
     if (taken.isPresent()) {
       return Optional.of(
-          SpecFault.ofEngine(
+          SpecFault.ofDockerEngine(
               Rejection.Code.PERMISSION_DENIED,
               "VXLAN ID " + taken.get() + " is in use by another network"));
     }
     if (!view.shared().addresses().hasFreeSubnets(id, spec)) {
       return Optional.of(
-          SpecFault.ofEngine(
+          SpecFault.ofDockerEngine(
               Rejection.Code.PERMISSION_DENIED,
               "Pool overlaps with other one on this address space"));
     }
@@ -114,7 +114,7 @@ public final class NetworkRules {
     return view.shared().addresses().hasSubnetLeft(view.cluster())
         ? Optional.empty()
         : Optional.of(
-            SpecFault.ofEngine(
+            SpecFault.ofDockerEngine(
                 Rejection.Code.NOT_FOUND,
                 "could not find an available, non-overlapping IPv4 address pool among the defaults"
                     + " to assign to the network"));

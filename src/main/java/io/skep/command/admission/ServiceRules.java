@@ -183,7 +183,7 @@ public final class ServiceRules {
       if (id == null) {
         // Docker Engine's message; false means that the engine, not a manager, reports it.
         String message = "network " + target(each) + " not found";
-        return Optional.of(SpecFault.ofEngine(Rejection.Code.UNKNOWN, message));
+        return Optional.of(SpecFault.ofDockerEngine(Rejection.Code.UNKNOWN, message));
       }
       Network network = Objects.requireNonNull(view.shared().networks().get(id)).value();
       if (network.spec().ingress()) {

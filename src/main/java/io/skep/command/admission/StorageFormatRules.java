@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Refuses commands that the swarm's storage format (the version of its stored events) does not
  * allow. A swarm of format 1 stays readable for Skep 0.1.0. But Skep 0.2.0 wrote the events of the
- * features in {@link #secondFormatFeature} in any format, so a swarm that uses one of them already
+ * features in {@link #format2Feature} in any format, so a swarm that uses one of them already
  * cannot be downgraded, and may use them all.
  */
 public final class StorageFormatRules {
@@ -48,12 +48,12 @@ public final class StorageFormatRules {
         && !view.supports(Feature.DEFAULT_DATA_POLICY)) {
       return Optional.of(Feature.DEFAULT_DATA_POLICY.unsupportedRejection());
     }
-    return secondFormatFeature(command)
+    return format2Feature(command)
         .filter(_ -> staysDowngradable(view))
         .map(Feature::unsupportedRejection);
   }
 
-  private static Optional<Feature> secondFormatFeature(Object command) {
+  private static Optional<Feature> format2Feature(Object command) {
     return switch (command) {
       case CreateSubscription _ -> Optional.of(Feature.SUBSCRIPTIONS);
       case AttachContainer _ -> Optional.of(Feature.PLAIN_CONTAINERS);

@@ -43,7 +43,7 @@ public final class Usage {
   public Optional<Exceeded> reserve(EntityKind kind, String id, Demand demand) {
     String key = kind.persistenceId(id);
     Demand before = byId.getOrDefault(key, Demand.NONE);
-    Optional<Exceeded> refusal = total.minus(before).plus(demand).check(limits, total);
+    Optional<Exceeded> refusal = total.minus(before).plus(demand).checkGrowth(limits, total);
     if (refusal.isEmpty()) {
       set(key, before.max(demand));
     }

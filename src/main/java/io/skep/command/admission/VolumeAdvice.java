@@ -62,7 +62,7 @@ public final class VolumeAdvice {
     }
     if (usable.size() < replicas
         && usable.stream()
-            .noneMatch(it -> it.mode().allowsTogether(mount.writes(), mount.writes()))) {
+            .noneMatch(it -> it.mode().allowsSharing(mount.writes(), mount.writes()))) {
       return Optional.of(
           "only %d of %d replicas can run, as %s cannot be shared so (sharing %s)"
               .formatted(

@@ -24,7 +24,7 @@ final class AddressChangeRoutes {
       IdSource ids) {
     // A caller may act as a node if the leader would accept that node's session from its address.
     AddressChangeRoute.HostVerifier hostCheck =
-        (node, from) -> SessionServer.checkSession(actors, sessions, node, from);
+        (node, callerAddress) -> SessionServer.checkSession(actors, sessions, node, callerAddress);
     return new AddressChangeRoute(manager, context.state(), hostCheck, context.clock(), ids)
         .routes()
         .and(new ManagerSearchRoute(context.state(), connections.addressHints()).routes());

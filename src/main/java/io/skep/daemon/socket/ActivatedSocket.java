@@ -90,13 +90,13 @@ public final class ActivatedSocket {
    */
   private static @Nullable Channel preservingOutput(Step step) throws IOException {
     try (SystemCalls kernel = new SystemCalls()) {
-      long out = kernel.open(Call.DUP, 1); // open() also closes the descriptor later
-      long err = kernel.open(Call.DUP, 2);
+      long stdoutCopy = kernel.open(Call.DUP, 1); // open() also closes the descriptor later
+      long stderrCopy = kernel.open(Call.DUP, 2);
       try {
         return step.run(kernel);
       } finally {
-        kernel.call(Call.DUP3, out, 1);
-        kernel.call(Call.DUP3, err, 2);
+        kernel.call(Call.DUP3, stdoutCopy, 1);
+        kernel.call(Call.DUP3, stderrCopy, 2);
       }
     }
   }

@@ -55,7 +55,7 @@ record PlainContainers(
     }
     // Replace only if a label asks for it, the client is a task, or the swarm has this default.
     if (!container.path("Labels").has(DockerSocketLabels.SOCKET)
-        && !Default.PLAIN_SOCKETS.isNewIn(defaultsFormat.getAsInt())
+        && !Default.PLAIN_SOCKETS.isAdoptedIn(defaultsFormat.getAsInt())
         && !request.principal().isTask()) {
       return next.handle(request);
     }

@@ -23,7 +23,7 @@ public final class AuditRecordSender implements RecordDelivery {
   private final SwarmHost host;
 
   /** The manager that accepted the last records, which is tried first. */
-  private String lastLeader = "";
+  private String lastAcceptingManager = "";
 
   public AuditRecordSender(SwarmHost host) {
     this.host = host;
@@ -62,8 +62,8 @@ public final class AuditRecordSender implements RecordDelivery {
   private void post(SwarmNode node, List<RequestRecord> records) throws InterruptedException {
     ControlClient client = node.context().client();
     List<String> managers = new ArrayList<>(node.state().managers());
-    if (managers.remove(lastLeader)) {
-      managers.addFirst(lastLeader);
+    if (managers.remove(lastAcceptingManager)) {
+      managers.addFirst(lastAcceptingManager);
     }
     String reason = "no manager is known";
     for (String manager : managers) {
@@ -78,7 +78,7 @@ public final class AuditRecordSender implements RecordDelivery {
                         new AuditRecordsRoute.Records(records),
                         AuditRecordsRoute.Written.class),
                 REQUEST_TIMEOUT);
-        lastLeader = manager;
+        lastAcceptingManager = manager;
         return;
       } catch (ControlException e) {
         if (e.status() == AuditRecordsRoute.NOT_YET_SUPPORTED) {

@@ -63,7 +63,7 @@ record DaemonState(
   }
 
   /** Returns the storage format number of the release whose default behaviors the swarm uses. */
-  int defaults(Path swarmDir) {
+  int defaultsVersion(Path swarmDir) {
     if (node != null) {
       // Only a manager that has loaded the swarm's state has an active swarm.
       return node.activeSwarm()

@@ -88,7 +88,7 @@ final class NodeEngine implements Engine {
         withNetworkErrorLabel(description.engine()),
         credentials.tlsInfo(),
         state.dataPathAddress(),
-        networks.tunnelKey().orElse(null),
+        networks.wireGuardKey().orElse(null),
         Release.CURRENT,
         description.routes(),
         description.csiInfo(),

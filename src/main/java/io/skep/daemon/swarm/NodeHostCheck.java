@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class NodeHostCheck implements HostCheck {
   private final Supplier<List<NodeCondition>> conditions;
-  private volatile Optional<NodeCondition> refusal = Optional.empty();
+  private volatile Optional<NodeCondition> leaderRejection = Optional.empty();
   private final Supplier<ExaminedNode> node;
   private final HostMeter meter = new HostMeter(Path.of("/proc"));
 
@@ -41,10 +41,10 @@ final class NodeHostCheck implements HostCheck {
 
   @Override
   public void onLeaderRejected(Optional<NodeCondition> reason) {
-    refusal = reason;
+    leaderRejection = reason;
   }
 
   Optional<String> leaderRejection() {
-    return refusal.map(NodeCondition::message);
+    return leaderRejection.map(NodeCondition::message);
   }
 }

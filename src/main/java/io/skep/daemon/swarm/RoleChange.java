@@ -116,7 +116,7 @@ final class RoleChange implements AutoCloseable {
   /** Throws if the control port is in use; the node then keeps running as a worker. */
   private void requireControlPort() throws IOException {
     try {
-      ListenPorts.requireControlPort(stateFile.current());
+      ListenPorts.requireFreeControlPort(stateFile.current());
       portError = null;
     } catch (IOException e) {
       portError = e.getMessage();

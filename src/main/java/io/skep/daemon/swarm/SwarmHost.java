@@ -99,7 +99,7 @@ public final class SwarmHost implements SwarmLifecycle, AutoCloseable {
   /** Identifies the Skep release whose default settings the swarm uses, by its storage format. */
   @Override
   public int defaultsVersion() {
-    return snapshot().defaults(dataDir.swarmDir());
+    return snapshot().defaultsVersion(dataDir.swarmDir());
   }
 
   public BackupWatch backups() {

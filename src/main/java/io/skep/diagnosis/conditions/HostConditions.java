@@ -18,7 +18,7 @@ public final class HostConditions {
 
   /** Checks the host; blocks. */
   public static List<NodeCondition> of(ExaminedNode node, Instant now) {
-    Stream<NodeCondition> ofHost =
+    Stream<NodeCondition> conditions =
         Stream.of(
                 diskProblem(node.dataDirectory(), node.engineDirectories()),
                 node.addressProblem().map(NodeCondition.Type.ADDRESS_CHANGED::withMessage),
@@ -32,7 +32,7 @@ public final class HostConditions {
                 node.promotionBlocker().map(NodeCondition.Type.PROMOTION_BLOCKED::withMessage),
                 node.backups().overdueCondition(now))
             .flatMap(Optional::stream);
-    return Stream.concat(ofHost, node.packetLoss().stream()).toList();
+    return Stream.concat(conditions, node.packetLoss().stream()).toList();
   }
 
   private static Optional<NodeCondition> diskProblem(

@@ -80,7 +80,7 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
                         manager.view(), node.gossipIsolatedNodes(manager.view()), Instant.now()));
                 checks.addAll(UpgradeChecks.of(manager.view()));
                 checks.addAll(DataChecks.of(manager.view()));
-                checks.addAll(NetworkChecks.ofSubnets(manager.view()));
+                checks.addAll(NetworkChecks.subnetOverlapWarnings(manager.view()));
               }
               checks.addAll(CassandraChecks.of(manager.journal()));
               if (manager.duties().isEmpty()) {

@@ -16,7 +16,7 @@ final class LogChecks {
 
   private LogChecks() {}
 
-  static Check checkGrowth(DiskForecast forecast, boolean mayNameServices) {
+  static Check checkGrowth(DiskForecast forecast, boolean showServiceNames) {
     LogGrowth growth = forecast.growth();
     String size =
         forecast.logBytes().isPresent()
@@ -35,7 +35,7 @@ final class LogChecks {
     String writer =
         growth
             .topWriter()
-            .filter(_ -> mayNameServices)
+            .filter(_ -> showServiceNames)
             .map(
                 top ->
                     "; service %s writes %d %% of that"

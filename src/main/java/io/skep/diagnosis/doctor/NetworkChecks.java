@@ -13,7 +13,7 @@ import java.util.List;
 final class NetworkChecks {
   private NetworkChecks() {}
 
-  static List<Check> ofSubnets(SwarmView view) {
+  static List<Check> subnetOverlapWarnings(SwarmView view) {
     return SubnetOverlap.all(view).stream()
         .map(
             each ->

@@ -31,7 +31,7 @@ public final class PacketSizeWatch implements Runnable {
 
   private final LiveView live; // supplies the current state of the swarm
   private final AgentQuestions agents;
-  private List<Integer> lastInputs = List.of();
+  private List<Integer> lastTriggers = List.of();
   private List<String> suspects = List.of(); // names of nodes that lost packets
   private int runsSinceCheck;
 
@@ -52,14 +52,14 @@ public final class PacketSizeWatch implements Runnable {
     }
     List<Peer> nodes = new ArrayList<>(new NodeFaults(view).probeableNodes());
     nodes.removeIf(Peer::silent); // not responding, though not yet marked as down
-    List<Integer> inputs =
+    List<Integer> triggers =
         // A change in any of these starts a check early.
         List.of(nodes.size(), PathCheck.mtu(networks, nodes), Math.min(1, suspects.size()));
-    if (++runsSinceCheck < RUNS_PER_CHECK && inputs.equals(lastInputs)) {
+    if (++runsSinceCheck < RUNS_PER_CHECK && triggers.equals(lastTriggers)) {
       return;
     }
     runsSinceCheck = 0;
-    lastInputs = inputs;
+    lastTriggers = triggers;
     Collections.shuffle(nodes);
     nodes.sort(Comparator.comparing(node -> !suspects.contains(node.name())));
     suspects =

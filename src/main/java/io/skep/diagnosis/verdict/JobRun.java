@@ -52,7 +52,7 @@ public record JobRun(
                     && tasks.stream().noneMatch(Task::isRunnable)
                 ? "failed"
                 : "running";
-    String otherError = state.equals("failed") ? health.verdict().reason() : null;
+    String runError = state.equals("failed") ? health.verdict().reason() : null;
     Automatic automatic = job.automation().automatic();
     return new JobRun(
         job.revision(),
@@ -68,7 +68,7 @@ public record JobRun(
         health.completed(),
         failed.size(),
         health.desired(),
-        failed.isEmpty() ? otherError : SlotVerdicts.describeEnd(failed.getLast()),
+        failed.isEmpty() ? runError : SlotVerdicts.describeEnd(failed.getLast()),
         entries.stream().map(SlotHistory.Entry::id).toList());
   }
 

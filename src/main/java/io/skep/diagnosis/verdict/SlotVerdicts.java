@@ -260,7 +260,7 @@ final class SlotVerdicts {
   /** Describes the slot's last node if that meets the constraints but is unavailable. */
   private Optional<String> unavailableNodeNote(SlotHistory slot) {
     Placement placement = slot.current().task().spec().placement();
-    return slot.lastNode()
+    return slot.lastAssignedNode()
         .flatMap(
             id ->
                 view.node(id)

@@ -29,7 +29,7 @@ record DeploymentDiagnosis(WhyContext context) {
     if (deployment == null) {
       return base;
     }
-    List<Progress> awaited =
+    List<Progress> awaitedServices =
         Progress.of(view, id, deployment, context.now(), context.limits()).stream()
             .filter(Progress::awaitsOwnTasks)
             .toList();
@@ -42,15 +42,15 @@ record DeploymentDiagnosis(WhyContext context) {
                     .map(step -> step.object() + ": " + step.problem()),
                 ImageSteps.pending(deployment).stream()
                     .map(step -> step.stepName() + ": on its way" + nodeList(step)),
-                awaited.stream().map(each -> each.step().name() + ": " + each.detail()))
+                awaitedServices.stream().map(each -> each.step().name() + ": " + each.detail()))
             .flatMap(part -> part)
             .collect(Collectors.joining("; "));
     return base.withSummary(deployment.state().apiName().replace('_', ' '), reason)
-        .withCommands(nextCommands(id, deployment, awaited));
+        .withCommands(nextCommands(id, deployment, awaitedServices));
   }
 
   private List<String> nextCommands(
-      DeploymentId id, Deployment deployment, List<Progress> awaited) {
+      DeploymentId id, Deployment deployment, List<Progress> awaitedServices) {
     if (deployment.state() == DeploymentState.SUCCEEDED) {
       return List.of();
     }
@@ -66,7 +66,7 @@ record DeploymentDiagnosis(WhyContext context) {
               + "  # with its files and options, once the cause is fixed");
     }
     List<String> promotions =
-        awaited.stream()
+        awaitedServices.stream()
             .filter(
                 each ->
                     CanaryProgress.of(context.view(), each.step().id())

@@ -123,7 +123,7 @@ record ServiceRemedies(WhyContext context, ServiceId id) {
           SlotHistory.of(context.view(), id, _ -> true).stream()
               .filter(slot -> slot.slot().equals(Slot.of(context.view(), task)))
               .findFirst()
-              .flatMap(SlotHistory::lastNode);
+              .flatMap(SlotHistory::lastAssignedNode);
       return Stream.concat(
               Stream.of(
                   "skep explain "

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class CanaryNotices {
   private CanaryNotices() {}
 
-  public static List<String> of(Service service) {
+  public static List<String> afterUpdate(Service service) {
     ServiceSpec spec = service.spec();
     if (!service.awaitsPromotion()) {
       return List.of();

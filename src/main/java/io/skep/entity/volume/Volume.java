@@ -123,7 +123,7 @@ public record Volume(
                         ? !each.acceptsTasks() || !each.node().equals(host.node())
                         : each.mayHaveAccess() && mode().attachesToOneNode())
                     || each.grants().stream()
-                        .anyMatch(grant -> !mode().allowsTogether(writes, grant.writes())))
+                        .anyMatch(grant -> !mode().allowsSharing(writes, grant.writes())))
         .findFirst();
   }
 }

@@ -156,7 +156,7 @@ final class VolumeFold {
     Keeper keeper = granted.keeper();
     if (keeper != null) {
       // Whether this task writes, and the access mode allows no second writer.
-      boolean exclusive = granted.grant().writes() && !spec.mode().allowsTogether(true, true);
+      boolean exclusive = granted.grant().writes() && !spec.mode().allowsSharing(true, true);
       keepers.removeIf(other -> exclusive || other.sameSlot(keeper));
       keepers.add(keeper);
     }

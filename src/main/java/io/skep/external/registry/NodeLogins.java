@@ -74,11 +74,11 @@ public final class NodeLogins {
     if (storedResult.isPresent() && !isRefusal.test(storedResult.get())) {
       return new Outcome<>(storedResult.get(), "");
     }
-    OwnLogin source =
+    OwnLogin nodeLogin =
         loginsByServer.computeIfAbsent(
             DockerConfig.server(image),
             server -> new OwnLogin(server, settings, environment, nanoClock));
-    OwnLogin.Lookup lookup = source.get(""); // "": no login has been refused yet
+    OwnLogin.Lookup lookup = nodeLogin.get(""); // "": no login has been refused yet
     String refusedLogin = "";
     // The node's cached login may have expired, so look it up again after a refusal.
     for (int round = 0; round < 2 && hasUntriedLogin(lookup, refusedLogin); round++) {
@@ -87,7 +87,7 @@ public final class NodeLogins {
         return new Outcome<>(result, "");
       }
       refusedLogin = lookup.login();
-      lookup = round == 0 ? source.get(refusedLogin) : lookup;
+      lookup = round == 0 ? nodeLogin.get(refusedLogin) : lookup;
     }
     // If the service has no login, try anonymously, because a public image needs none.
     return new Outcome<>(

@@ -16,7 +16,7 @@ record Append(
   /** A Pekko event; {@code writtenAt} is in milliseconds since 1970, by the writer's clock. */
   record Event(long sequenceNr, long writtenAt, String adapterManifest, EncryptedBlob payload) {}
 
-  int size() {
+  int estimatedBytes() {
     int size = 200;
     for (var event : events) {
       size += event.payload().bytes().length + 100;

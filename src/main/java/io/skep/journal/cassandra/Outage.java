@@ -21,7 +21,7 @@ final class Outage {
   private final long holdNanos;
   private boolean everReached;
   private long failingSinceNanos;
-  private long lastNoResponseNanos = System.nanoTime();
+  private long lastFailureNanos = System.nanoTime();
   private boolean failing;
   private volatile @Nullable JournalUnavailableException refusal;
 
@@ -47,14 +47,14 @@ final class Outage {
       }
     }
     if (!permanent) {
-      lastNoResponseNanos = System.nanoTime();
+      lastFailureNanos = System.nanoTime();
     }
     var message = "the journal takes no writes: " + description + ": " + cause.getMessage();
-    var previous = refusal;
+    var previousRefusal = refusal;
     // Refuses once per distinct permanent error; for other errors, once the hold time is over.
     if (permanent
-        ? previous != null && message.equals(previous.getMessage())
-        : previous != null || System.nanoTime() - failingSinceNanos < currentHoldNanos()) {
+        ? previousRefusal != null && message.equals(previousRefusal.getMessage())
+        : previousRefusal != null || System.nanoTime() - failingSinceNanos < currentHoldNanos()) {
       return null;
     }
     var refused =
@@ -75,7 +75,7 @@ final class Outage {
 
   /** The time since Cassandra last failed to respond, or since this manager started. */
   Duration timeSinceLastFailure() {
-    return Duration.ofNanos(System.nanoTime() - lastNoResponseNanos);
+    return Duration.ofNanos(System.nanoTime() - lastFailureNanos);
   }
 
   private long currentHoldNanos() {

@@ -36,12 +36,12 @@ final class WriteQueue {
     if (refusal != null) {
       return refusal;
     }
-    if (bytes + append.size() > maxBytes) {
+    if (bytes + append.estimatedBytes() > maxBytes) {
       return new JournalUnavailableException(
           Reason.OVERLOADED, bytes + " bytes wait to be written (expected: <= " + maxBytes + ")");
     }
     waiting.add(append);
-    bytes += append.size();
+    bytes += append.estimatedBytes();
     return null;
   }
 
@@ -52,12 +52,12 @@ final class WriteQueue {
     int size = 0;
     for (var next = waiting.peek(); next != null; next = waiting.peek()) {
       events += next.events().size();
-      size += next.size();
+      size += next.estimatedBytes();
       if (!taken.isEmpty() && (events > MAX_BATCH_EVENTS || size > MAX_BATCH_BYTES)) {
         break;
       }
       taken.add(waiting.remove());
-      bytes -= next.size();
+      bytes -= next.estimatedBytes();
     }
     return taken;
   }

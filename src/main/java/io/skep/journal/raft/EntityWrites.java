@@ -55,8 +55,8 @@ final class EntityWrites {
       }
       done = write(firstWrite(persistenceId, events));
       return Optional.of(done);
-    } catch (RuntimeException invalid) {
-      return Optional.of(CompletableFuture.failedFuture(invalid));
+    } catch (RuntimeException failure) {
+      return Optional.of(CompletableFuture.failedFuture(failure));
     } finally {
       inFlight.remove(persistenceId, claim);
       var _ = done.whenComplete((result, error) -> claim.complete(null));

@@ -34,7 +34,7 @@ final class LowSpacePolicy {
   private long writeLimitBytes = -1; // -1 until the next write sets it
   private int startsLeft = MAX_STARTS;
   private long backoffNanos;
-  private long offeredAt;
+  private long lastOfferNanos;
 
   /** Whether a leader still has allowance, given the total bytes this process has logged. */
   boolean mayWrite(long loggedBytes) {
@@ -69,10 +69,10 @@ final class LowSpacePolicy {
 
   /** Whether to offer leadership to others now. Backs off, because each offer blocks writes. */
   boolean mayOfferLeadership(long nowNanos) {
-    if (backoffNanos > 0 && nowNanos - offeredAt < backoffNanos) {
+    if (backoffNanos > 0 && nowNanos - lastOfferNanos < backoffNanos) {
       return false;
     }
-    offeredAt = nowNanos;
+    lastOfferNanos = nowNanos;
     backoffNanos = Math.clamp(2 * backoffNanos, MIN_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
     return true;
   }

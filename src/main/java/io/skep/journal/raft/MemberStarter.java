@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 record MemberStarter(
     RaftJournalConfig config,
-    EntryApplier applier,
+    EntryApplier entryApplier,
     Checkpoints checkpoints,
     JournalStateMachine.Listener listener,
     BooleanSupplier mayLead) {
@@ -32,16 +32,16 @@ record MemberStarter(
     }
     checkpoints.load(settings.groupDir().resolve("sm")); // Ratis's state machine directory
     var newest = checkpoints.newest();
-    if (newest != null && newest.getIndex() > applier.state().appliedIndex()) {
+    if (newest != null && newest.getIndex() > entryApplier.state().appliedIndex()) {
       // The checkpoint came from the leader, or the store was lost.
-      applier.install(newest.directory());
+      entryApplier.install(newest.directory());
     }
-    var machine = new JournalStateMachine(applier, checkpoints, listener);
+    var machine = new JournalStateMachine(entryApplier, checkpoints, listener);
     return ManagerGroup.start(
         settings,
         machine,
         new ManagerGroup.StateMachineProgress(
-            applier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term),
+            entryApplier.state().appliedIndex(), newest == null ? -1 : newest.getIndex(), term),
         new RequestGuard(mayLead, machine::mayAppend));
   }
 }

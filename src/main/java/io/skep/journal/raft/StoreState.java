@@ -38,9 +38,9 @@ record StoreState(
         appliedTerm, appliedIndex, lastEventIndex, term, processId, archiveBoundary);
   }
 
-  StoreState withArchiveBoundary(LogStart newStart) {
+  StoreState withArchiveBoundary(LogStart boundary) {
     return new StoreState(
-        appliedTerm, appliedIndex, lastEventIndex, openTerm, leaderProcessId, newStart);
+        appliedTerm, appliedIndex, lastEventIndex, openTerm, leaderProcessId, boundary);
   }
 
   byte[] toBytes() {

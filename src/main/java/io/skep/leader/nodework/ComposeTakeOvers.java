@@ -42,9 +42,9 @@ public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.C
     return view.shared().deployments().underWay().keySet().stream()
         .flatMap(
             id ->
-                steps(view, id).stream()
-                    .flatMap(steps -> steps.dueRequests().stream())
-                    .map(call -> new Container(id, call.container())));
+                takeoverOf(view, id).stream()
+                    .flatMap(takeover -> takeover.dueRequests().stream())
+                    .map(pending -> new Container(id, pending.container())));
   }
 
   @Override
@@ -52,7 +52,7 @@ public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.C
     return pendingJobs(view);
   }
 
-  private Optional<ComposeTakeover> steps(SwarmView view, DeploymentId id) {
+  private Optional<ComposeTakeover> takeoverOf(SwarmView view, DeploymentId id) {
     return view.shared()
         .deployments()
         .get(id)
@@ -63,41 +63,41 @@ public record ComposeTakeOvers(Term term) implements NodeWork<ComposeTakeOvers.C
   /** Retries until the deployment stops waiting for the node: the project must not run twice. */
   @Override
   public void run(Container container, NodeJob job) {
-    while (!job.isStopped() && call(container.deployment(), container.step(), job)) {
+    while (!job.isStopped() && sendPending(container.deployment(), container.step(), job)) {
       job.sleep(NodeClient.RETRY_INTERVAL);
     }
   }
 
   /** Sends the pending request for the container; returns false if none is pending. */
-  private boolean call(DeploymentId id, ContainerStep container, NodeJob job) {
-    ComposeTakeover steps = steps(job.view(), id).orElse(null);
-    ComposeTakeover.Request call =
-        steps == null
+  private boolean sendPending(DeploymentId id, ContainerStep container, NodeJob job) {
+    ComposeTakeover takeover = takeoverOf(job.view(), id).orElse(null);
+    ComposeTakeover.Request pending =
+        takeover == null
             ? null
-            : steps.dueRequests().stream()
+            : takeover.dueRequests().stream()
                 .filter(each -> each.container().equals(container))
                 .findFirst()
                 .orElse(null);
-    if (steps == null || call == null) {
+    if (takeover == null || pending == null) {
       return false;
     }
     var request =
         new AgentQuestion.ChangeContainer(
             container.id(),
-            steps.startIndex(), // log index of the deployment's start, or of its failure
-            call.stop(),
-            call.start(),
-            call.restart(),
-            call.awaitsHealth());
+            takeover.startIndex(), // log index of the deployment's start, or of its failure
+            pending.stop(),
+            pending.start(),
+            pending.restart(),
+            pending.awaitsHealth());
     AgentAnswer.ContainerChanged answer =
         job.newClient().ask(container.node(), request, ANSWER_TIMEOUT).answer();
     if (answer != null) {
-      Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(steps.startIndex()));
+      Meta meta = new Meta(term.clock().instant(), PRINCIPAL, Cause.event(takeover.startIndex()));
       // If the outcome is not stored before the command times out, the request is sent again.
       var _ =
           job.join(
               term.commandsWithTimeout()
-                  .deployment(id, steps.resultCommand(container, answer.error()), meta)
+                  .deployment(id, takeover.resultCommand(container, answer.error()), meta)
                   .handle((_, _) -> true));
     }
     return true;

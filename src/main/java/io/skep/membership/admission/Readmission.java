@@ -22,10 +22,10 @@ public final class Readmission {
   /** Returns the node that signed the request; throws if its certificate is from another swarm. */
   public static NodeId verifiedNode(Cluster cluster, RejoinRequest request) {
     try {
-      Identity proven =
+      Identity signer =
           request.proof().verify(request.request(), String.valueOf(cluster.tlsInfo().trustRoot()));
-      if (proven.cluster().equals(cluster.id())) {
-        return proven.node();
+      if (signer.cluster().equals(cluster.id())) {
+        return signer.node();
       }
     } catch (PkiException e) {
       throw wrongSwarm(String.valueOf(e.getMessage()));

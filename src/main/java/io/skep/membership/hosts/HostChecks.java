@@ -36,7 +36,7 @@ final class HostChecks {
         SYSTEMS.contains(host.get("system")),
         "system: %s (expected: Debian 12 or 13; on others, install Skep by hand)"
             .formatted(host.get("system")));
-    require.accept(host.has("systemd"), "it has not booted with systemd");
+    require.accept(host.hasFact("systemd"), "it has not booted with systemd");
     require.accept(
         ARCHITECTURES.contains(host.get("arch")),
         "architecture: %s (expected: amd64 or arm64)".formatted(host.get("arch")));
@@ -48,16 +48,17 @@ final class HostChecks {
         "memory: %s (expected: at least 1 GB)"
             .formatted(Sizes.text(host.number("memory-kb") << 10)));
     require.accept(
-        host.has("skep") || host.number("free-kb") >= MIN_FREE_KB,
+        host.hasFact("skep") || host.number("free-kb") >= MIN_FREE_KB,
         "free space in /var/lib: %s (expected: at least 2 GiB)"
             .formatted(Sizes.text(host.number("free-kb") << 10)));
     require.accept(
-        !host.has("snap"), "its Docker Engine is from the snap (expected: docker.io or Docker CE)");
+        !host.hasFact("snap"),
+        "its Docker Engine is from the snap (expected: docker.io or Docker CE)");
     require.accept(
-        !host.has("engine") || isAtLeast(host.get("engine"), 20, 10),
+        !host.hasFact("engine") || isAtLeast(host.get("engine"), 20, 10),
         "Docker Engine: %s (expected: 20.10 or later)".formatted(host.get("engine")));
     require.accept(
-        !host.has("other-skep"),
+        !host.hasFact("other-skep"),
         // other-skep is the path of a skep program that was installed another way.
         "%s is not from the Debian package; remove it first".formatted(host.get("other-skep")));
     Stream.concat(SWARM_PORTS.stream(), runsProxy ? WEB_PORTS.stream() : Stream.empty())

@@ -67,7 +67,7 @@ public record HostFacts(String userAndHost, Map<String, List<String>> values) {
     return all(name).stream().findFirst().orElse("");
   }
 
-  public boolean has(String name) {
+  public boolean hasFact(String name) {
     return !get(name).isEmpty();
   }
 

@@ -229,7 +229,7 @@ public record SetupPlan(
 
   private static List<String> joinProblems(
       HostFacts host, String address, Request request, List<ListedNode> nodes) {
-    if (host.has("has-swarm-data") || host.has(HostFacts.NODE_ID)) {
+    if (host.hasFact("has-swarm-data") || host.hasFact(HostFacts.NODE_ID)) {
       return List.of(
           switch (host.get(HostFacts.NODE_STATE)) {
             case "" ->
@@ -273,7 +273,7 @@ public record SetupPlan(
         if (host.get("boot").equals(other.get("boot"))) {
           problems.add(both + " are the same host");
         } else if (host.hostname().equals(other.hostname())
-            && !(host.has(HostFacts.NODE_ID) && other.has(HostFacts.NODE_ID))) {
+            && !(host.hasFact(HostFacts.NODE_ID) && other.hasFact(HostFacts.NODE_ID))) {
           problems.add(
               "%s are both called %s; rename one with hostnamectl set-hostname"
                   .formatted(both, host.hostname()));

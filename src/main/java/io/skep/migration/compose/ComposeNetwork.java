@@ -30,12 +30,12 @@ final class ComposeNetwork {
         "Internal=internal",
         "Attachable=attachable",
         "Labels=labels");
-    List<String> lost = new ArrayList<>();
+    List<String> inexpressible = new ArrayList<>();
     if (network.path("EnableIPv6").asBoolean()) {
-      lost.add("EnableIPv6 true");
+      inexpressible.add("EnableIPv6 true");
     }
     if (!network.path("EnableIPv4").asBoolean(true) && network.path("EnableIPv6").asBoolean()) {
-      lost.add("EnableIPv4 false");
+      inexpressible.add("EnableIPv4 false");
     }
     JsonNode ipam = network.path("IPAM");
     String driver = ipam.path("Driver").asText("");
@@ -46,20 +46,20 @@ final class ComposeNetwork {
         .forEachEntry(
             (key, value) -> {
               if (!key.equals(IPAM_SERIAL_OPTION)) {
-                lost.add("IPAM/Options " + key + "=" + value.asText());
+                inexpressible.add("IPAM/Options " + key + "=" + value.asText());
               }
             });
     for (JsonNode pool : ipam.path("Config")) {
       String subnet = pool.path("Subnet").asText("");
       if (!subnet.isEmpty()) {
         List<String> custom = nonDefaultSettings(pool, subnet);
-        lost.addAll(custom);
+        inexpressible.addAll(custom);
         if (!custom.isEmpty() || !DEFAULT_POOL_SUBNET.matcher(subnet).matches()) {
           to.withArray("/ipam/config").addObject().put("subnet", subnet);
         }
       }
     }
-    return lost;
+    return inexpressible;
   }
 
   private static List<String> nonDefaultSettings(JsonNode pool, String subnet) {

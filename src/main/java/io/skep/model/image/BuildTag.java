@@ -30,7 +30,7 @@ public final class BuildTag {
     return now.getEpochSecond() + "-" + HexFormat.of().toHexDigits(random.nextLong(), 12);
   }
 
-  public static String of(String image, String id) {
+  public static String forImage(String image, String id) {
     String name = ImageName.familiar(image);
     return "%s:%s%s-%s"
         .formatted(

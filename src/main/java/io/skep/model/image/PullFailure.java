@@ -52,7 +52,7 @@ public enum PullFailure {
    * Returns the error for a task whose image is not on the node and could not be pulled. The kind
    * of failure comes first, because {@code docker service ps} shows only 30 characters.
    */
-  public static String taskError(String image, String dockerNotFound, String engineError) {
+  public static String taskError(String image, String notFoundMessage, String engineError) {
     // A name without a registry often means an image that was built on another host.
     boolean mayBeLocal =
         ImageName.registry(image).isEmpty()
@@ -62,9 +62,9 @@ public enum PullFailure {
         switch (ofEngineError(engineError)) {
           case LOGIN_REFUSED -> "Registry login refused for " + image;
           case LOGIN_REFUSED_OR_MISSING ->
-              mayBeLocal ? dockerNotFound : "Registry access denied for " + image;
-          case MISSING -> dockerNotFound;
-          case OTHER -> mayBeLocal ? dockerNotFound : "Cannot pull " + image;
+              mayBeLocal ? notFoundMessage : "Registry access denied for " + image;
+          case MISSING -> notFoundMessage;
+          case OTHER -> mayBeLocal ? notFoundMessage : "Cannot pull " + image;
         };
     return summary + SEPARATOR + engineError;
   }

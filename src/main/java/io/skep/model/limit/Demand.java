@@ -45,7 +45,7 @@ public record Demand(long tasks, long memory, long subscriptions) {
   }
 
   /** Checks a swarm's total demand; fails if a component has grown and exceeds its limit. */
-  public Optional<Exceeded> check(Limits limits, Demand before) {
+  public Optional<Exceeded> checkGrowth(Limits limits, Demand before) {
     return limits
         .checkGrowth(Limit.TASKS, "tasks of all services", tasks, before::tasks)
         .or(

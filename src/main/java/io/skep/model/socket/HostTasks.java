@@ -27,14 +27,14 @@ public record HostTasks(List<HostContainer> containers) {
   /** Returns the service that has replaced a container created by Docker Compose. */
   public Optional<String> successorOf(HostContainer old) {
     return containers.stream()
-        .filter(HostTasks::isOfComposeFile)
+        .filter(HostTasks::isFromComposeFile)
         .flatMap(
             task -> task.service().filter(it -> old.isPredecessorOf(it, task.created())).stream())
         .findFirst();
   }
 
   /** Whether the task is from a Compose file. Release 0.4.0 set only the second label. */
-  private static boolean isOfComposeFile(HostContainer task) {
+  private static boolean isFromComposeFile(HostContainer task) {
     return task.labels().containsKey(ComposeService.NAME_LABEL)
         || task.labels().containsKey(ComposeService.LABEL);
   }

@@ -10,7 +10,7 @@ public record LabelFilter(List<String> terms) {
     return new LabelFilter(filters.getOrDefault("label", List.of()));
   }
 
-  public Optional<String> value(String key) {
+  public Optional<String> requiredValue(String key) {
     return terms.stream()
         .filter(term -> term.startsWith(key + "="))
         .map(term -> term.substring(key.length() + 1))

@@ -56,7 +56,7 @@ public record AccessMode(
   }
 
   /** Whether two tasks may use the volume at the same time, given whether each writes. */
-  public boolean allowsTogether(boolean writes, boolean otherWrites) {
+  public boolean allowsSharing(boolean writes, boolean otherWrites) {
     return switch (sharing) {
       case "none" -> false;
       case "onewriter" -> !(writes && otherWrites);

@@ -48,7 +48,7 @@ public final class DetachPolicy {
         : Optional.empty();
   }
 
-  public static boolean isNever(VolumeSpec spec) {
+  public static boolean hasNeverLabel(VolumeSpec spec) {
     return "never".equals(spec.labels().get(LABEL));
   }
 

@@ -38,15 +38,15 @@ public record DeploymentPlanner(Limits limits) implements Planner<DeploymentId> 
       return allKeys(after);
     }
     TaskId task = new TaskId(event.id());
-    Optional<Task> state = after.task(task).or(() -> before.task(task)).map(Versioned::value);
-    if (state
+    Optional<Task> changedTask = after.task(task).or(() -> before.task(task)).map(Versioned::value);
+    if (changedTask
         .filter(it -> !it.isRunnable() || it.state().isTerminal())
         .flatMap(it -> ExclusiveResources.writableStorage(it.spec()).findAny())
         .isPresent()) {
       // The task is stopping or has ended, and any deployment may be waiting for its storage.
       return allKeys(after);
     }
-    String service = state.map(Task::serviceName).orElse("");
+    String service = changedTask.map(Task::serviceName).orElse("");
     return allKeys(after).stream()
         .filter(
             id ->

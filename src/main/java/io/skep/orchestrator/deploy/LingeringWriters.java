@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 record LingeringWriters(SwarmView view, StackChanges changes) {
   /** Returns such tasks of all removed services, and of the services that are being deployed. */
   Stream<TaskId> all() {
-    Set<ServiceId> own =
+    Set<ServiceId> deployedIds =
         changes.services().stream().map(ServiceStep::id).collect(Collectors.toSet());
     return view.tasksByService().keySet().stream()
         .filter(
             id ->
-                own.contains(OneOffNames.realServiceId(id))
+                deployedIds.contains(OneOffNames.realServiceId(id))
                     || view.service(OneOffNames.realServiceId(id)).isEmpty())
         .flatMap(id -> view.tasksOf(id).stream())
         .filter(

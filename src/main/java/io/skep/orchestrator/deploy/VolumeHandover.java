@@ -37,7 +37,7 @@ public record VolumeHandover(SwarmView view, ServiceStep giver, ServiceStep take
             .anyMatch(
                 each ->
                     volume.mode().attachesToOneNode()
-                        || !volume.mode().allowsTogether(each.writes(), old.writes()));
+                        || !volume.mode().allowsSharing(each.writes(), old.writes()));
   }
 
   /** Whether a task of the giver that runs, or may still run, uses one of these volumes. */

@@ -43,8 +43,7 @@ record OneOffVolumes(SwarmView view, TaskSpec template) {
     return volumes.usersOf(id).stream()
         .sorted()
         .map(task -> view.task(task).orElseThrow().value())
-        .filter(
-            task -> task.isRunnable() && !mode.allowsTogether(mount.writes(), task.writesTo(id)))
+        .filter(task -> task.isRunnable() && !mode.allowsSharing(mount.writes(), task.writesTo(id)))
         .findFirst()
         .map(
             task ->

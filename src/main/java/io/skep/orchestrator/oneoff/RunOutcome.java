@@ -28,28 +28,30 @@ public record RunOutcome(@Nullable Long exitCode, @Nullable String error) {
       return unknown("the leader has removed the task, as it did not hear from this manager");
     }
     Task task = versioned.value();
-    String why =
+    String stopReason =
         Interruption.of(view, versioned)
             .map(Interruption::why)
             .orElse("its node has left, or its manager was cut off");
     if (task.nodeId() == null) { // pending, unless it was stopped or no node fits it
       return task.isRunnable() && task.status().err() == null
           ? Optional.empty()
-          : Optional.of(new RunOutcome(null, task.isRunnable() ? task.status().err() : why));
+          : Optional.of(new RunOutcome(null, task.isRunnable() ? task.status().err() : stopReason));
     }
     Long code = OneOffTasks.exitCode(task).orElse(null);
     return switch (task.outcome()) {
-      case NOT_ENDED -> Interruption.isNodeLost(view, task) ? unknown(why) : Optional.empty();
-      case NODE_LOST -> unknown(why);
+      case NOT_ENDED ->
+          Interruption.isNodeLost(view, task) ? unknown(stopReason) : Optional.empty();
+      case NODE_LOST -> unknown(stopReason);
       case STOPPED, VOLUME_LOST ->
-          Optional.of(new RunOutcome(code, "the command was stopped: " + why));
+          Optional.of(new RunOutcome(code, "the command was stopped: " + stopReason));
       case INTERRUPTED -> Optional.of(ended(task, code, STOPPED_EXTERNALLY));
       case COMPLETED, CRASHED, REJECTED, EVICTED, WITHDRAWN -> Optional.of(ended(task, code, null));
     };
   }
 
-  private static Optional<RunOutcome> unknown(String why) {
-    return Optional.of(new RunOutcome(null, "the outcome of the command is unknown: " + why));
+  private static Optional<RunOutcome> unknown(String stopReason) {
+    return Optional.of(
+        new RunOutcome(null, "the outcome of the command is unknown: " + stopReason));
   }
 
   private static RunOutcome ended(Task task, @Nullable Long code, @Nullable String error) {

@@ -73,7 +73,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
           || forceRemoved
               .volume()
               .mode()
-              .allowsTogether(writes, holder.task().writesTo(forceRemoved.id()))) {
+              .allowsSharing(writes, holder.task().writesTo(forceRemoved.id()))) {
         builder.stopTask(
             holder,
             "volume " + forceRemoved.volume().name() + " was created again",
@@ -113,7 +113,7 @@ record GrantPlan(VolumeContext context, VolumePlanBuilder builder) {
             .filter(other -> other.node().equals(blocking.node()) && context.hasGrant(other))
             .filter(
                 other ->
-                    elsewhere || !mode.allowsTogether(writes, other.task().writesTo(context.id())))
+                    elsewhere || !mode.allowsSharing(writes, other.task().writesTo(context.id())))
             .toList();
     Node node = context.node(blocking.node()).orElse(null);
     if (holders.isEmpty() || node == null || node.isDown() || node.isLeaving()) {

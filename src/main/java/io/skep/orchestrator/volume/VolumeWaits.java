@@ -169,7 +169,7 @@ public final class VolumeWaits {
   }
 
   private static String whyNotDetached(Volume volume) {
-    if (DetachPolicy.isNever(volume.spec())) {
+    if (DetachPolicy.hasNeverLabel(volume.spec())) {
       return "has " + DetachPolicy.LABEL + "=never";
     }
     return volume.detaches()

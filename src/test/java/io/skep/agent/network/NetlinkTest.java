@@ -65,7 +65,9 @@ final class NetlinkTest {
       client.write(ByteBuffer.allocate(80));
       served.read(ByteBuffer.allocate(80));
       soon.until(
-          () -> OpenRequests.countRecent(TcpSocket.read(host.pid()), Duration.ofMillis(50)) == 0);
+          () ->
+              OpenRequests.countActiveWithin(TcpSocket.read(host.pid()), Duration.ofMillis(50))
+                  == 0);
       assertThat(OpenRequests.count(TcpSocket.read(host.pid()))).isOne();
 
       served.write(ByteBuffer.allocate(70));

@@ -43,6 +43,6 @@ final class OpenRequestsTest {
   @CsvSource({"150, 100, 1", "7050, 7000, 0"})
   void oldRequestsAreNotRecent(long sentAge, long receivedAge, long recent) {
     var sockets = sockets(80, new Traffic(70, sentAge), new Traffic(80, receivedAge));
-    assertThat(OpenRequests.countRecent(sockets, Drain.LAST_TASK_TIMEOUT)).isEqualTo(recent);
+    assertThat(OpenRequests.countActiveWithin(sockets, Drain.LAST_TASK_TIMEOUT)).isEqualTo(recent);
   }
 }

@@ -16,7 +16,7 @@ public final class LogRoot {
   public static Hash of(EventLog log) {
     CompactRange tree = CompactRange.empty();
     for (long last = log.lastIndex(); tree.size() < last; ) {
-      int count = (int) Math.min(TilePath.WIDTH, last - tree.size());
+      int count = (int) Math.min(TilePath.FULL_WIDTH, last - tree.size());
       new LogPages(log).read(tree.size() + 1, count, event -> tree.append(event.leafHash()));
     }
     return tree.root();

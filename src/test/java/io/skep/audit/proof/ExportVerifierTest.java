@@ -73,15 +73,19 @@ final class ExportVerifierTest {
     List<String> tiles = new ArrayList<>();
     List<String> body = new ArrayList<>();
     ByteArrayOutputStream blocks = new ByteArrayOutputStream();
-    for (int start = 0; start < events.size(); start += TilePath.WIDTH) {
-      List<Logged> block = events.subList(start, Math.min(events.size(), start + TilePath.WIDTH));
+    for (int start = 0; start < events.size(); start += TilePath.FULL_WIDTH) {
+      List<Logged> block =
+          events.subList(start, Math.min(events.size(), start + TilePath.FULL_WIDTH));
       ByteArrayOutputStream hashes = new ByteArrayOutputStream();
       block.forEach(each -> hashes.writeBytes(each.leaf().bytes()));
       String tile =
           text(
               ExportLines.tile(
-                  0, new TilePath(start / TilePath.WIDTH, block.size()), hashes.toByteArray(), ""));
-      if (block.size() == TilePath.WIDTH) {
+                  0,
+                  new TilePath(start / TilePath.FULL_WIDTH, block.size()),
+                  hashes.toByteArray(),
+                  ""));
+      if (block.size() == TilePath.FULL_WIDTH) {
         blocks.writeBytes(Hash.root(Hash.split(hashes.toByteArray())).bytes());
         body.add(tile);
       } else {

@@ -81,7 +81,7 @@ final class TimelineReaderTest {
   @Test
   void theTemporaryTagsOfABuildAreNoActions() {
     long begin = index();
-    String build = BuildTag.of("shop", BuildTag.newId(Instant.EPOCH, new Random(1)));
+    String build = BuildTag.forImage("shop", BuildTag.newId(Instant.EPOCH, new Random(1)));
     served("build", build);
     served("tag", build, "repo shop:latest");
     served("remove", build);

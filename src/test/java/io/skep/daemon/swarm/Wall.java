@@ -68,7 +68,7 @@ public record Wall(SwarmMember node, Map<String, @Nullable Credentials> visitors
     Map<String, String> rows = new LinkedHashMap<>();
     rows.put("route", String.join(" ", visitors.keySet()));
     if (node.state().isManager()) {
-      for (String route : node.manager().controlRoutes().names()) {
+      for (String route : node.manager().controlRoutes().methodsAndPaths()) {
         rows.put(route.replace(" /control/v1/", " "), row(who -> control(who, route)));
       }
       visitors.values().forEach(who -> raft(who, rows));

@@ -150,7 +150,7 @@ public record ContainerInterfaces(
           List.of(
               "/proc/sys/net/ipv4/conf/" + device.name() + "/arp_notify",
               HostIpv6.sysctlPath(device.name(), "ndisc_notify"))) {
-        announce.applyUnlogged(setting, () -> new Sysctl(setting, "1").writeIn(pid));
+        announce.applyUnlogged(setting, () -> new Sysctl(setting, "1").writeInNamespaceOf(pid));
       }
       kernel.change(LinkChanges.setMac(device.index(), OverlayNames.mac(address)));
     }
@@ -169,8 +169,8 @@ public record ContainerInterfaces(
   }
 
   private void configureIpv6(Netlink kernel, long pid, Link device) throws IOException {
-    new Sysctl(HostIpv6.sysctlPath(device.name(), "accept_ra"), "0").writeIn(pid);
-    new Sysctl(HostIpv6.sysctlPath(device.name(), "disable_ipv6"), "0").writeIn(pid);
+    new Sysctl(HostIpv6.sysctlPath(device.name(), "accept_ra"), "0").writeInNamespaceOf(pid);
+    new Sysctl(HostIpv6.sysctlPath(device.name(), "disable_ipv6"), "0").writeInNamespaceOf(pid);
     kernel.change(LinkChanges.addAddress(device.index(), Address.of(meshAddress6 + "/64")));
     String host = IpBlock.text(IpBlock.plus(IpBlock.firstAddress(meshAddress6 + "/64"), 1));
     if (ipv6Outbound) {

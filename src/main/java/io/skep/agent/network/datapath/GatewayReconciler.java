@@ -148,7 +148,7 @@ public final class GatewayReconciler {
 
   private void create(NewLink hostEnd, NewLink gatewayEnd) throws IOException {
     for (Sysctl setting : ROUTER_SYSCTLS) {
-      setting.writeIn(gatewayPid);
+      setting.writeInNamespaceOf(gatewayPid);
     }
     HalfClosedTimeout.extendIn(gatewayPid); // conntrack's timeout of half-closed TCP connections
     gatewayNetlink.change(LinkChanges.setUp(Links.index(gatewayNetlink, "lo")));

@@ -27,7 +27,7 @@ final class HalfClosedTimeout {
   /** Sets the sysctl in a process's network namespace, unless somebody has changed it there. */
   static void extendIn(long pid) throws IOException {
     if (ContainerSockets.open(pid, () -> HostSysctls.value(SYSCTL)).equals(DEFAULT_SECONDS)) {
-      new Sysctl(SYSCTL, EXTENDED_SECONDS).writeIn(pid);
+      new Sysctl(SYSCTL, EXTENDED_SECONDS).writeInNamespaceOf(pid);
     }
   }
 

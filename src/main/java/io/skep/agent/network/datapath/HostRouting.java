@@ -154,7 +154,7 @@ public final class HostRouting {
         rule.jump() > GROUP_PRIORITY_BASE
             && rule.jump() < GROUP_PRIORITY_BASE + MeshAddresses.MAX_NODES / NODES_PER_GROUP;
     return isOurs(rule.table())
-        || (rule.mask() != 0 && (toGroup || rule.device().equals(MeshAddresses.DEVICE)))
+        || (rule.markMask() != 0 && (toGroup || rule.device().equals(MeshAddresses.DEVICE)))
         || isLegacy(rule);
   }
 
@@ -162,7 +162,7 @@ public final class HostRouting {
     return entry instanceof RoutingRule rule
         && rule.table() == LEGACY_TABLE
         && rule.mark() == 0x10000
-        && rule.mask() == 0x10000;
+        && rule.markMask() == 0x10000;
   }
 
   /** Removes obsolete rules and routes. Call once the mesh's nftables rules no longer use them. */

@@ -15,7 +15,7 @@ public final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseabl
   private static final Logger LOG = LoggerFactory.getLogger(KernelMonitor.class);
 
   /** The routing mesh's device, each overlay's VXLAN device, bridge and veth, and the tunnel. */
-  private static final Pattern SKEP_DEVICES =
+  private static final Pattern OWN_DEVICES =
       Pattern.compile("vxm|(vx|ov|skep)\\d+|" + Tunnel.DEVICE);
 
   private final NetlinkEvents events;
@@ -59,7 +59,7 @@ public final class KernelMonitor implements NetlinkEvents.Listener, AutoCloseabl
 
   @Override
   public void onLinkChange(Link device, boolean deleted) {
-    boolean ours = SKEP_DEVICES.matcher(device.name()).matches();
+    boolean ours = OWN_DEVICES.matcher(device.name()).matches();
     if (ours || devices.contains(device.master())) {
       onChange.run();
     }

@@ -41,7 +41,7 @@ public record Sysctl(String file, String value) {
     HostSysctls.write(file, value);
   }
 
-  public void writeIn(long pid) throws IOException {
+  public void writeInNamespaceOf(long pid) throws IOException {
     ContainerSockets.open(
         pid,
         () -> {

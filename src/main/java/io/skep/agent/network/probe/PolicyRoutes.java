@@ -26,38 +26,38 @@ record PolicyRoutes(List<String> problems, boolean certain) {
   /** Checks the IPv4 probes (test connections) from the internet to a published port of a task. */
   static PolicyRoutes check(List<FirewallProbe> probes) throws IOException {
     try (Netlink kernel = Netlink.open(0, Netlink.NETLINK_ROUTE)) {
-      List<RoutingRule> foreign =
+      List<RoutingRule> foreignRules =
           RoutingRule.read(kernel).stream().filter(rule -> !HostRouting.isOurs(rule)).toList();
-      Links host = Links.read(kernel);
+      Links links = Links.read(kernel);
       Set<String> problems = new LinkedHashSet<>();
       for (FirewallProbe probe : probes) {
         if (probe.kind() == TrafficKind.MESH_FROM_CLIENT // to a port of the routing mesh
             && FirewallProbePlan.isInternetClient(probe.from())
             && !probe.from().isIpv6()
             && FirewallProbePlan.GATEWAY_BRIDGES.contains(probe.dnatTarget().device())) {
-          problem(kernel, host, probe).ifPresent(problems::add);
+          problem(kernel, links, probe).ifPresent(problems::add);
         }
       }
       return new PolicyRoutes(
-          List.copyOf(problems), foreign.stream().allMatch(rule -> rule.mask() == 0));
+          List.copyOf(problems), foreignRules.stream().allMatch(rule -> rule.markMask() == 0));
     }
   }
 
-  private static Optional<String> problem(Netlink kernel, Links host, FirewallProbe probe)
+  private static Optional<String> problem(Netlink kernel, Links links, FirewallProbe probe)
       throws IOException {
     Endpoint client = probe.from();
     Endpoint task = probe.dnatTarget(); // the destination after DNAT
-    Route hostRoute = route(kernel, host, probe.to(), client).orElse(null);
-    if (hostRoute == null || hostRoute.device() != deviceIndex(host, client)) {
+    Route hostRoute = route(kernel, links, probe.to(), client).orElse(null);
+    if (hostRoute == null || hostRoute.device() != deviceIndex(links, client)) {
       return Optional.empty(); // The host itself cannot reply there, as with a full-tunnel VPN.
     }
     boolean arrives =
-        route(kernel, host, client, task)
-            .filter(it -> it.device() == deviceIndex(host, task))
+        route(kernel, links, client, task)
+            .filter(it -> it.device() == deviceIndex(links, task))
             .isPresent();
     // The same table also counts, because a multipath route has several devices.
     boolean returns =
-        route(kernel, host, task, client)
+        route(kernel, links, task, client)
             .filter(it -> it.device() == hostRoute.device() || it.table() == hostRoute.table())
             .isPresent();
     return arrives && returns
@@ -67,13 +67,13 @@ record PolicyRoutes(List<String> problems, boolean certain) {
                 .formatted(client.device(), task.device()));
   }
 
-  private static Optional<Route> route(Netlink kernel, Links host, Endpoint from, Endpoint to)
+  private static Optional<Route> route(Netlink kernel, Links links, Endpoint from, Endpoint to)
       throws IOException {
     return Route.lookUp(
-        kernel, Address.of(from.address()), deviceIndex(host, from), Address.of(to.address()));
+        kernel, Address.of(from.address()), deviceIndex(links, from), Address.of(to.address()));
   }
 
-  private static int deviceIndex(Links host, Endpoint end) {
-    return host.named(end.device()).map(Link::index).orElse(0);
+  private static int deviceIndex(Links links, Endpoint end) {
+    return links.named(end.device()).map(Link::index).orElse(0);
   }
 }

@@ -106,7 +106,7 @@ final class ProbeHost implements AutoCloseable {
   private void build() throws IOException, InterruptedException {
     List<String> rules = new ArrayList<>();
     for (Sysctl each : ROUTER_SYSCTLS) {
-      each.writeIn(host.pid());
+      each.writeInNamespaceOf(host.pid());
     }
     try (Netlink kernel = host.netlink()) {
       kernel.change(LinkChanges.setUp(Links.index(kernel, "lo")));

@@ -49,12 +49,12 @@ final class StandInRules {
         NodeLayout.find(state, network -> !network.isEncrypted() || !self.tunnelKey().isEmpty());
     Endpoints before = new Endpoints(applied);
     Endpoints after = new Endpoints(state);
-    Map<TableRef, Ruleset> old = tables(before, self, layout);
+    Map<TableRef, Ruleset> appliedTables = tables(before, self, layout);
     Map<Long, Set<String>> namespaces = namespaces(layout);
     StringBuilder containerScript = new StringBuilder();
     for (Map.Entry<TableRef, Ruleset> each : tables(after, self, layout).entrySet()) {
       TableRef ref = each.getKey();
-      if (each.getValue().equals(old.get(ref))) {
+      if (each.getValue().equals(appliedTables.get(ref))) {
         continue;
       }
       String script = ref.loadCommand(each.getValue().replaceScript()) + "\n";
@@ -69,8 +69,8 @@ final class StandInRules {
     }
     var _ = Shell.run(containerScript.toString()); // Errors are ignored: containers may exit.
     // Flushes the conntrack entries that lead to tasks and nodes which are gone.
-    ConnectionTargets earlier = ConnectionTargets.NONE.next(before, saved.containers());
-    earlier.next(after, saved.containers()).flushStale(earlier, namespaces, stale);
+    ConnectionTargets oldTargets = ConnectionTargets.NONE.next(before, saved.containers());
+    oldTargets.next(after, saved.containers()).flushStale(oldTargets, namespaces, stale);
     applied = state;
   }
 

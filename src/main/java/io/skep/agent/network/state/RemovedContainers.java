@@ -33,11 +33,12 @@ final class RemovedContainers {
   }
 
   /** Returns the containers that have an address but no longer exist on Docker Engine. */
-  List<TaskEndpoint> findRemoved(List<TaskEndpoint> known, Set<String> current, long nowNanos) {
+  List<TaskEndpoint> findRemoved(
+      List<TaskEndpoint> withAddress, Set<String> existing, long nowNanos) {
     List<TaskEndpoint> gone = new ArrayList<>();
-    for (TaskEndpoint each : known) {
+    for (TaskEndpoint each : withAddress) {
       String container = each.container();
-      if (current.contains(container)) {
+      if (existing.contains(container)) {
         seen.add(container);
       } else if (seen.contains(container)
           || nowNanos - firstMissedNanos.computeIfAbsent(container, key -> nowNanos)
@@ -45,10 +46,10 @@ final class RemovedContainers {
         gone.add(each);
       }
     }
-    Set<String> keys = new HashSet<>();
-    known.forEach(each -> keys.add(each.container()));
-    seen.retainAll(keys);
-    firstMissedNanos.keySet().retainAll(keys);
+    Set<String> addressed = new HashSet<>();
+    withAddress.forEach(each -> addressed.add(each.container()));
+    seen.retainAll(addressed);
+    firstMissedNanos.keySet().retainAll(addressed);
     return gone;
   }
 }

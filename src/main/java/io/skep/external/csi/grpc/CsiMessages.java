@@ -41,7 +41,7 @@ final class CsiMessages {
       return MULTI_NODE_READER_ONLY;
     }
     // The arguments say that both of two tasks write.
-    return mode.allowsTogether(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
+    return mode.allowsSharing(true, true) ? MULTI_NODE_MULTI_WRITER : MULTI_NODE_SINGLE_WRITER;
   }
 
   static Message createVolumeRequest(VolumeSpec spec, Map<String, String> secrets) {

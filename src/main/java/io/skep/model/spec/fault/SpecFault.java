@@ -11,7 +11,7 @@ public record SpecFault(boolean byManager, Code code, String message) implements
     return new SpecFault(true, code, message);
   }
 
-  public static SpecFault ofEngine(Code code, String message) {
+  public static SpecFault ofDockerEngine(Code code, String message) {
     return new SpecFault(false, code, message);
   }
 

@@ -45,20 +45,22 @@ public final class NetworkSpecs {
         () ->
             PREDEFINED_NAMES.contains(name)
                 ? Optional.of(
-                    SpecFault.ofEngine(
+                    SpecFault.ofDockerEngine(
                         Code.PERMISSION_DENIED,
                         "operation is not permitted on predefined " + name + " network "))
                 : Optional.empty(),
         () ->
             spec.configFrom() != null && hasOwnConfiguration(spec)
-                ? Optional.of(SpecFault.ofEngine(Code.PERMISSION_DENIED, CONFIG_FROM_CONFLICT))
+                ? Optional.of(
+                    SpecFault.ofDockerEngine(Code.PERMISSION_DENIED, CONFIG_FROM_CONFLICT))
                 : Optional.empty(),
         () -> pools(spec).flatMap(NetworkSpecs::checkSubnet).findFirst(),
         () ->
             BUILT_IN_DRIVERS.contains(driver)
                 ? Optional.empty()
                 : Optional.of(
-                    SpecFault.ofEngine(Code.NOT_FOUND, "plugin \"" + driver + "\" not found")),
+                    SpecFault.ofDockerEngine(
+                        Code.NOT_FOUND, "plugin \"" + driver + "\" not found")),
         () -> SpecFaults.invalidIf(name.isEmpty(), "name must be provided"),
         () ->
             SpecFaults.invalidIf(
@@ -112,7 +114,7 @@ public final class NetworkSpecs {
     return isCidr(subnet)
         ? Stream.empty()
         : Stream.of(
-            SpecFault.ofEngine(
+            SpecFault.ofDockerEngine(
                 Code.UNKNOWN, "Invalid subnet " + subnet + " : invalid CIDR address: " + subnet));
   }
 

@@ -54,6 +54,6 @@ public record OverlaySettings(long dataPathPort, @Nullable List<String> pools, i
   }
 
   private static Optional<SpecFault> fault(String message) {
-    return Optional.of(SpecFault.ofEngine(Code.UNKNOWN, message));
+    return Optional.of(SpecFault.ofDockerEngine(Code.UNKNOWN, message));
   }
 }

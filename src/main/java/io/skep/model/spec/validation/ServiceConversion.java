@@ -66,7 +66,7 @@ final class ServiceConversion {
           Optional.of(
               task == null || task.pluginSpec() == null
                   ? SpecFault.malformed(MISMATCHED)
-                  : SpecFault.ofEngine(
+                  : SpecFault.ofDockerEngine(
                       io.skep.model.Rejection.Code.UNIMPLEMENTED,
                       "services of engine plugins are not supported by Skep"));
       default -> Optional.of(SpecFault.malformed("unsupported runtime"));

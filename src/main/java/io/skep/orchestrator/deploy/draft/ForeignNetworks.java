@@ -37,10 +37,10 @@ record ForeignNetworks(
     if (hosts.isEmpty()) {
       return;
     }
-    boolean isOfProject =
+    boolean projectRunsThere =
         !Collections.disjoint(hosts, ComposeProject.nodesOf(project.containers()));
     findings.refuseOrWarn(
-        isOfProject
+        projectRunsThere
             || (checks.usesComposeFormat()
                 && hosts.containsAll(nodes.inventories().byNode().keySet())),
         subject,
@@ -48,7 +48,7 @@ record ForeignNetworks(
             .formatted(
                 subnet,
                 nodes.names(hosts),
-                isOfProject
+                projectRunsThere
                     ? "stop the project and remove only that network, then deploy with --take-over"
                     : "remove that network"));
   }

@@ -36,24 +36,26 @@ public final class LoginCandidates {
 
   /** Ranks the logins for a step that creates or updates a service. */
   public Ranking rank(ServiceStep step) {
-    Version to = requireNonNull(step.to());
-    String image = to.spec().image();
+    Version target = requireNonNull(step.to());
+    String image = target.spec().image();
     Service current = draft.view().service(step.id()).map(Versioned::value).orElse(null);
     if (current == null) {
-      List<Sealed> newer = to.registryAuth() == null ? List.of() : siblingLogins(image);
-      return new Ranking(to.registryAuth(), newer);
+      List<Sealed> siblings = target.registryAuth() == null ? List.of() : siblingLogins(image);
+      return new Ranking(target.registryAuth(), siblings);
     }
-    List<Sealed> own = RollbackCredentials.credentialsFor(current, image);
+    List<Sealed> storedLogins = RollbackCredentials.credentialsFor(current, image);
     if (draft.spec().undoes() == null) {
       return new Ranking(
-          to.registryAuth(),
-          RollbackCredentials.isUnchanged(current, to.registryAuth(), image) ? List.of() : own);
+          target.registryAuth(),
+          RollbackCredentials.isUnchanged(current, target.registryAuth(), image)
+              ? List.of()
+              : storedLogins);
     }
     return new Ranking(
-        RollbackCredentials.keepsRegistryAuth(draft.view(), step.id(), to.spec())
+        RollbackCredentials.keepsRegistryAuth(draft.view(), step.id(), target.spec())
             ? current.registryAuth()
-            : to.registryAuth(),
-        Stream.concat(own.stream(), Stream.ofNullable(to.registryAuth())).toList());
+            : target.registryAuth(),
+        Stream.concat(storedLogins.stream(), Stream.ofNullable(target.registryAuth())).toList());
   }
 
   /**

@@ -35,7 +35,7 @@ record MountedImages(SwarmView view, StackOptions options) {
   private String source(Mount mount, @Nullable ServiceSpec current) {
     String declaredName = String.valueOf(mount.source());
     String name = ImageName.familiar(declaredName);
-    List<String> mounted =
+    List<String> currentSources =
         ExclusiveResources.mounts(current == null ? null : current.taskTemplate())
             .filter(other -> other.isImage() && Objects.equals(other.target(), mount.target()))
             .map(other -> String.valueOf(other.source()))
@@ -47,12 +47,12 @@ record MountedImages(SwarmView view, StackOptions options) {
             .min(Comparator.naturalOrder());
     if (pin.isPresent()) {
       // If the deployed build is already mounted by its plain name, the content is the same.
-      return mounted.contains(declaredName) && isDeployed(pin.get())
+      return currentSources.contains(declaredName) && isDeployed(pin.get())
           ? declaredName
           : pin.get().tag();
     }
     // As with a service's own image, keep the pin unless a registry has a digest for the name.
-    return mounted.stream()
+    return currentSources.stream()
         .filter(
             tag ->
                 PinnedImage.isTagOf(tag, name)

@@ -21,17 +21,17 @@ import java.util.function.Supplier;
 final class ReferenceRepair {
   private final SwarmView view;
   private final PlanningHistory history;
-  private final Supplier<String> ids;
-  private final Map<String, NewNetwork> networks = new LinkedHashMap<>();
+  private final Supplier<String> newIds;
+  private final Map<String, NewNetwork> networksToCreate = new LinkedHashMap<>();
 
-  ReferenceRepair(SwarmView view, PlanningHistory history, Supplier<String> ids) {
+  ReferenceRepair(SwarmView view, PlanningHistory history, Supplier<String> newIds) {
     this.view = view;
     this.history = history;
-    this.ids = ids;
+    this.newIds = newIds;
   }
 
-  List<NewNetwork> networks() {
-    return List.copyOf(networks.values());
+  List<NewNetwork> networksToCreate() {
+    return List.copyOf(networksToCreate.values());
   }
 
   /** Returns the repaired spec. Reports each object without a replacement to {@code missing}. */
@@ -65,12 +65,12 @@ final class ReferenceRepair {
         .named(EntityKind.NETWORK, name)
         .orElseGet(
             () ->
-                networks
+                networksToCreate
                     .computeIfAbsent(
                         name,
                         _ ->
                             new NewNetwork(
-                                new SharedObject(EntityKind.NETWORK, ids.get(), name), spec))
+                                new SharedObject(EntityKind.NETWORK, newIds.get(), name), spec))
                     .object()
                     .id());
   }

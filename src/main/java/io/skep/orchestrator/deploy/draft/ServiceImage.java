@@ -94,7 +94,7 @@ final class ServiceImage {
   /** Returns the image's name on a manager: a temporary build tag, if it was just built. */
   private String localName() {
     String build = stack.hints().buildId();
-    return isBuilt() && !build.isEmpty() ? BuildTag.of(name, build) : name;
+    return isBuilt() && !build.isEmpty() ? BuildTag.forImage(name, build) : name;
   }
 
   /** Returns the build to pin, if any. IMAGE_PINS is the default of pinning without --build. */

@@ -74,7 +74,7 @@ public final class UndoDraft {
     // Re-creates missing networks, and restores the labels of payloads that have not changed since.
     StackChanges changes =
         new StackChanges(
-                undo.references.networks(),
+                undo.references.networksToCreate(),
                 reverse.payloads().stream()
                     .filter(
                         step ->
