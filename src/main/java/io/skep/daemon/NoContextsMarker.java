@@ -66,7 +66,8 @@ final class NoContextsMarker {
           Files.write(file, new byte[0]);
         }
       } catch (IOException e) {
-        LOG.warn("could not update {}, by which commands know the swarm's defaults", file, e);
+        LOG.warn(
+            "could not update {}, which tells the CLI whether to use Docker contexts", file, e);
       }
     }
   }

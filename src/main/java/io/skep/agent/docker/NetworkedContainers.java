@@ -93,6 +93,6 @@ final class NetworkedContainers {
     } catch (IOException e) {
       throw api.connectionFailed(e);
     }
-    throw EngineException.unavailable("engine: the events end");
+    throw EngineException.unavailable("engine: the event stream ended");
   }
 }

@@ -79,7 +79,7 @@ public record HostDrivers(Engine engine, VolumeSettings settings) implements Vol
               propagated == null || !propagated.startsWith("/") ? "/data/published" : propagated),
           Path.of(engine.dataRoot(), "plugins", plugin.id()));
     } catch (EngineException e) {
-      throw new DriverException("the engine does not tell its data root: " + e.message());
+      throw new DriverException("cannot get the engine's data root: " + e.message());
     }
   }
 

@@ -79,7 +79,7 @@ public final class PastViews {
     HistoryErrors.requireRetained(
         swarm.view().current(), index, momentText); // The horizon may have advanced.
     if (view.horizon().isAhead()) { // The view was built from incomplete events.
-      throw new ApiException(503, "the retention is removing this moment from the history");
+      throw new ApiException(503, "history retention is removing this moment");
     }
     if (view.cluster() == null) {
       throw new ApiException(404, "there was no swarm at this moment");

@@ -82,7 +82,8 @@ public final class MissingNetworks {
     try {
       return Json.tree(whole.bytes()).path(field).asText();
     } catch (IOException malformed) {
-      throw new ApiException(502, "the engine's answer is no JSON: " + malformed.getMessage());
+      throw new ApiException(
+          502, "the engine's response is not valid JSON: " + malformed.getMessage());
     }
   }
 }

@@ -85,7 +85,7 @@ public final class BackingNetworkJson {
           ? Json.tree(whole.bytes())
           : JsonNodeFactory.instance.textNode("");
     } catch (IOException e) {
-      throw new ApiException(502, "the engine's answer is no JSON: " + e.getMessage());
+      throw new ApiException(502, "the engine's response is not JSON: " + e.getMessage());
     }
   }
 }

@@ -28,8 +28,8 @@ final class EngineResponses {
         return ApiResponse.json(200, change.apply(object));
       }
     } catch (IOException malformed) {
-      throw new ApiException(502, "the engine's answer is no JSON: " + malformed.getMessage());
+      throw new ApiException(502, "the engine's response is not JSON: " + malformed.getMessage());
     }
-    throw new ApiException(502, "the engine's answer is no JSON object");
+    throw new ApiException(502, "the engine's response is not a JSON object");
   }
 }

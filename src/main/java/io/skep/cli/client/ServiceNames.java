@@ -14,10 +14,12 @@ public final class ServiceNames {
       description = "the names of stacks, or the full names of services, such as shop_web")
   List<String> names = List.of();
 
-  @Option(names = "--stack", description = "take a name that has both meanings for the stack")
+  @Option(names = "--stack", description = "if a name is both a stack and a service, use the stack")
   boolean prefersStack;
 
-  @Option(names = "--service", description = "take such a name for the service")
+  @Option(
+      names = "--service",
+      description = "if a name is both a stack and a service, use the service")
   boolean prefersService;
 
   /**

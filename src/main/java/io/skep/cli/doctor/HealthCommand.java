@@ -31,10 +31,10 @@ public final class HealthCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "SERVICE", description = "the names or IDs of services to judge")
+  @Parameters(paramLabel = "SERVICE", description = "the names or IDs of services to check")
   List<String> services = new ArrayList<>();
 
-  @Option(names = "--services", description = "judge all services")
+  @Option(names = "--services", description = "check all services")
   boolean allServices;
 
   @Option(names = "--all", description = "also list the leader's control loops that are healthy")

@@ -35,7 +35,8 @@ record ServiceHealthReport(ArrayNode services) {
         .forEach(
             each -> {
               if (!each.has("health")) {
-                throw new CommandFailed("this daemon does not judge services: upgrade it", 501);
+                throw new CommandFailed(
+                    "this daemon does not report the health of services: upgrade it", 501);
               }
               services.add(each.<ObjectNode>deepCopy().retain("id", "name", "health"));
             });

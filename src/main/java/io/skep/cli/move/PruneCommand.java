@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "prune",
     description = {
-      "Remove the old copies of volumes whose current copy is there.",
+      "Remove the old copies of volumes whose current copy still exists.",
       "The exit code is 1 if a copy that the plan has named could not be removed."
     })
 final class PruneCommand implements Runnable {
@@ -50,7 +50,7 @@ final class PruneCommand implements Runnable {
       }
       if (toRemove.isEmpty()) {
         options.print(spec, plan, out -> out.println("There is no old copy that can be removed."));
-      } else if (consent.isConfirmed("Delete for good?", Consent.WhenScripted.ASKS_OR_FAILS)) {
+      } else if (consent.isConfirmed("Delete permanently?", Consent.WhenScripted.ASKS_OR_FAILS)) {
         JsonNode result = api.post(PATH, body);
         options.print(
             spec,

@@ -56,7 +56,7 @@ final class SubscriptionReadCommand implements Callable<Integer> {
       acknowledge(apiClient);
       return 0;
     } catch (IOException e) {
-      throw new CommandFailed("the events broke off: " + e.getMessage());
+      throw new CommandFailed("the event stream was interrupted: " + e.getMessage());
     }
   }
 

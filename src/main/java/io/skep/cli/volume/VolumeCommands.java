@@ -50,7 +50,7 @@ public final class VolumeCommands {
   @Command(
       name = "release",
       description = {
-        "Take a cluster volume from a node that cannot give it up, so that another node can have it.",
+        "Force a cluster volume off a node that cannot release it, so that another node can use it.",
         "Make sure first that the node is off: if it still writes, the data may be damaged."
       })
   static final class Release implements Callable<Integer> {

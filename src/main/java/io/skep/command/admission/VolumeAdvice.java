@@ -64,7 +64,7 @@ public final class VolumeAdvice {
         && usable.stream()
             .noneMatch(it -> it.mode().allowsSharing(mount.writes(), mount.writes()))) {
       return Optional.of(
-          "only %d of %d replicas can run, as %s cannot be shared so (sharing %s)"
+          "only %d of %d replicas can run, as %s cannot be shared this way (sharing %s)"
               .formatted(
                   usable.size(), replicas, mount.source(), usable.getFirst().mode().sharing()));
     }

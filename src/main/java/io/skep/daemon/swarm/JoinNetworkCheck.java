@@ -48,7 +48,7 @@ final class JoinNetworkCheck {
             return;
           }
         } catch (ControlException notYet) {
-          LOG.debug("the ways to other nodes are not checked yet", notYet);
+          LOG.debug("the paths to other nodes are not checked yet", notYet);
         }
       }
     } catch (InterruptedException e) {

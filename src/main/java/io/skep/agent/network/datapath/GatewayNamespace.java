@@ -78,7 +78,7 @@ public final class GatewayNamespace {
     while (!isHolder(holder.toHandle(), marker())) {
       if (holder.waitFor(2, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
         holder.destroyForcibly();
-        throw new IOException("`unshare --net` does not make the namespace of the gateways");
+        throw new IOException("`unshare --net` failed to create the gateway namespace");
       }
     }
     cachedHolder = holder.toHandle();

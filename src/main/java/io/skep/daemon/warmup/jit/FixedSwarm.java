@@ -99,6 +99,6 @@ public record FixedSwarm(ActiveSwarm active) implements SwarmLifecycle {
 
   private static <T> CompletionStage<T> unsupported() {
     return CompletableFuture.failedFuture(
-        new IllegalStateException("this swarm has no way in or out"));
+        new IllegalStateException("this swarm cannot be joined or left"));
   }
 }

@@ -22,7 +22,8 @@ record Message(UnknownFieldSet fields) {
     try {
       return new Message(UnknownFieldSet.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new DriverException("the driver's answer is not one of CSI: " + e.getMessage());
+      throw new DriverException(
+          "the driver's response is not a valid CSI message: " + e.getMessage());
     }
   }
 
