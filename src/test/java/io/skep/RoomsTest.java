@@ -221,7 +221,7 @@ final class RoomsTest {
   void onlyTheUpgradeAndTheStorageReadTheNumberOfAFormat() {
     Pattern number =
         Pattern.compile(
-            ".*\\.(SwarmView|Cluster|Release|UpgradeStatus|.*NodeRelease)\\.format\\(\\)");
+            ".*\\.(SwarmView|Cluster|Release|UpgradeStatus|.*NodeRelease)\\.(format|storageFormat)\\(\\)");
     assertThat(using(number, type -> true))
         .as("these store, raise or report a format, or ask whether a release can read it")
         .containsOnly(
@@ -248,7 +248,7 @@ final class RoomsTest {
   @Test
   void onlyTheTaskInterpretsTheMessagesOfItsStatus() throws IOException {
     String sentence =
-        "(TaskStatus\\.(EVICTED|INTERRUPTED|NEEDS_ROOM|NO_VOLUME|VOLUME_DRAINED|\\*)"
+        "(TaskStatus\\.(EVICTED|INTERRUPTED|NEEDS_RESOURCES|NO_VOLUME|VOLUME_DRAINED|\\*)"
             + "|\"(interrupted|task rejected by [^\"]*|cluster volume not available[^\"]*"
             + "|waiting for the previous task to make room[^\"]*)\")";
     String comparison = "(equals\\w*|contains|startsWith|endsWith|matches|Set\\.of|List\\.of)";
