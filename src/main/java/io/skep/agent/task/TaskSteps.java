@@ -209,7 +209,8 @@ public final class TaskSteps {
         () -> {
           TaskStore.Contents contents = store.readAll();
           List<String> unreadable = new ArrayList<>(contents.unreadable());
-          earlierContainers.setRestoredNodes(store.readFormerNodes(unreadable)); // from a backup
+          // The node IDs from before a restore of the swarm; a damaged file is added to unreadable.
+          earlierContainers.setRestoredNodes(store.readFormerNodes(unreadable));
           try {
             sockets.resume(contents.tasks().stream().map(StoredTask::task).toList());
             tmpfs.retainOnly(
@@ -343,6 +344,7 @@ public final class TaskSteps {
 
   /** Makes a task wait after a failed volume check, but rejects one of {@code skep run}. */
   private TaskMessage blockOrReject(AssignedTask task, String step, String reason) {
+    // The reason reads "waiting for ...".
     return OneOffNames.isOneOff(task.serviceId())
         ? new StepDone(StepResult.of(statuses().rejected(step, "refused instead of " + reason)))
         : new Blocked(reason);

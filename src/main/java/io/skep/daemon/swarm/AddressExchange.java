@@ -133,8 +133,8 @@ final class AddressExchange implements AutoCloseable {
           if (ownAddress.hasUnreportedChange()) {
             report.send(addresses, it.oldManagers());
           }
-          markConfirmed(false);
-          confirmed = true;
+          markConfirmed(false); // the leader is unknown
+          confirmed = true; // anyway, as old managers can never confirm the address
         }
       }
     }
@@ -143,7 +143,7 @@ final class AddressExchange implements AutoCloseable {
   /** Records success. Drops the operator-supplied manager addresses if the leader is known. */
   private void markConfirmed(boolean knowsLeader) throws IOException {
     if (closed) {
-      return; // The marker file may already belong to the next address change.
+      return; // A successor may run already, and its address change is still unreported.
     }
     ownAddress.markChangeReported();
     refusal = "";
