@@ -1,6 +1,5 @@
 package io.skep.model;
 
-
 /**
  * The features that need a storage format (the version of the data that nodes store and exchange)
  * newer than 1, and so cannot be used until a rolling upgrade has reached that format. Code asks
