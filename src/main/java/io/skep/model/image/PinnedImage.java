@@ -75,7 +75,8 @@ public record PinnedImage(String name, String id) implements Comparable<PinnedIm
 
   /** Whether this is the pinned tag of a build of the image with the given familiar name. */
   public static boolean isTagOf(String tag, String name) {
-    return tag.startsWith(shortened(name) + INFIX) && isTag(tag);
+    Matcher parts = TAG.matcher(tag);
+    return parts.matches() && parts.group(1).equals(shortened(name));
   }
 
   /** Whether it is a build of the image with this familiar name. */

@@ -21,6 +21,11 @@ final class PinnedImageTest {
   }
 
   @Test
+  void aTagDoesNotBelongToANameThatItOnlyBeginsWith() {
+    assertThat(PinnedImage.isTagOf(new PinnedImage("shop:1-skep-x", ID).tag(), "shop:1")).isFalse();
+  }
+
+  @Test
   void aLongTagLeavesRoomForTheId() {
     String name = "shop:" + "t".repeat(128);
     PinnedImage image = new PinnedImage(name, ID);
