@@ -76,8 +76,7 @@ record SwarmBackups(String contextName, Consumer<String> progress) {
         """
         set -e
         printf '%%s\\n' %s >/etc/skep/backup-recipients
-        systemctl --quiet enable --now skep-backup.timer
-        systemctl start skep-backup.service || {
+        systemctl start skep-backup.service && systemctl --quiet enable --now skep-backup.timer || {
           journalctl -u skep-backup -n 5 -o cat --no-pager >&2
           rm /etc/skep/backup-recipients
           exit 1
