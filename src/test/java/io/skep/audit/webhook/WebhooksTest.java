@@ -184,7 +184,11 @@ final class WebhooksTest {
         write("c" + i);
       }
       await().until(() -> receiver.taken().size() == 200);
-      assertThat(silent.messages()).hasSize(1);
+      // Each timeout repeats the first event.
+      await().until(() -> !silent.messages().isEmpty());
+      assertThat(silent.messages())
+          .extracting(Receiver.Message::index)
+          .containsOnly(receiver.taken().getFirst());
     }
   }
 
