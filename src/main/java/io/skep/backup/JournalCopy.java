@@ -106,7 +106,7 @@ public record JournalCopy(
   }
 
   /**
-   * Returns the event's leaf in the Merkle tree over the log. Throws {@link
+   * Returns the event's leaf in the Merkle tree over the log. Throws {@code
    * EventUnreadableException} if the key is wrong or the bytes were changed.
    */
   private static Hash leaf(CopiedEvent event, PayloadCipher cipher) {

@@ -60,7 +60,7 @@ public final class ControlRequest {
     return connection.remoteAddress();
   }
 
-  /** The sender with its current role; empty only on routes with {@link Access#ANYONE}. */
+  /** The sender with its current role; empty only on routes with {@code Access.ANYONE}. */
   public Optional<Identity> peer() {
     return peer;
   }

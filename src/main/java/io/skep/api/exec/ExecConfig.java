@@ -25,7 +25,7 @@ public record ExecConfig(
     boolean attachStdin,
     boolean attachStdout,
     boolean attachStderr) {
-  /** Parses the body; throws {@link ApiException} 400 if it is malformed. */
+  /** Parses the body; throws {@code ApiException} 400 if it is malformed. */
   public static ExecConfig of(IncomingRequest request) throws IOException {
     return DockerMapper.read(request.json(), ExecConfig.class);
   }

@@ -97,7 +97,7 @@ public final class EngineClient {
 
   /**
    * Sends a request with a JSON body, which may be empty, to the engine of any node. Blocks for up
-   * to a minute, and throws {@link ApiException} if the engine does not respond.
+   * to a minute, and throws {@code ApiException} if the engine does not respond.
    */
   public static Response call(EngineUpstream engine, String method, String path, ByteString body) {
     String downgradedPath =

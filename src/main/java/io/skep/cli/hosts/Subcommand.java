@@ -9,7 +9,7 @@ import picocli.CommandLine;
 final class Subcommand {
   private Subcommand() {}
 
-  /** Returns the command's exit code, or throws its {@link CommandFailed}. */
+  /** Returns the command's exit code, or throws its {@code CommandFailed}. */
   static int run(Callable<Integer> command, PrintWriter out, List<String> arguments) {
     new CommandLine(command).setOut(out).setErr(out).parseArgs(arguments.toArray(String[]::new));
     try {

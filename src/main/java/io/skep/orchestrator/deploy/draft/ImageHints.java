@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param built images not to look up in a registry: just built, or named only by a build section
  * @param builderNode the ID of the node that has just built them; otherwise empty
- * @param buildId the ID in their {@link BuildTag}; empty if they were built under their own names
+ * @param buildId the ID in their {@code BuildTag}; empty if they were built under their own names
  * @param buildable the images of services with a build section
  * @param registryErrors the registry's error for each image that got no digest; empty for no
  *     response
