@@ -128,7 +128,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-pcollections</artifactId>
-      <version>2.22.1</version>
+      <version>2.23.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -208,7 +208,7 @@
     <dependency>
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
-      <version>5.0.0</version>
+      <version>6.0.0</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
