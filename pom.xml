@@ -23,7 +23,7 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko.http.version>1.4.2</pekko.http.version>
     <jackson.version>2.23.1</jackson.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <docker.java.version>3.7.1</docker.java.version>
     <picocli.version>4.7.7</picocli.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>

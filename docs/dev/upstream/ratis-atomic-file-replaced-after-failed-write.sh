@@ -1,5 +1,5 @@
 #!/bin/bash
-# Apache Ratis 3.3.0: AtomicFileOutputStream promises that the old file stays until the new one is
+# Apache Ratis 3.3.1: AtomicFileOutputStream promises that the old file stays until the new one is
 # written whole. Used in a try-with-resources statement, as Java has it and as Ratis itself writes a
 # member's term and vote, it keeps that promise only while all writes succeed: after a failed one,
 # the statement closes the stream, and closing replaces the old file by what there is, here by an
@@ -25,7 +25,7 @@ cat >pom.xml <<'POM'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-common</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

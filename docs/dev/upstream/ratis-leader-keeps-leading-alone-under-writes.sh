@@ -1,5 +1,5 @@
 #!/bin/bash
-# Apache Ratis 3.3.0: a leader that no longer hears a majority steps down after its election timeout.
+# Apache Ratis 3.3.1: a leader that no longer hears a majority steps down after its election timeout.
 # One expects that to hold whatever clients do. It looks only when it has nothing else to do: with a
 # write every 5 ms a leader of three whose followers are both closed, and whose timeouts are 300 to
 # 600 ms, still leads after 10 s, and takes writes that will never be committed.
@@ -19,17 +19,17 @@ cat >pom.xml <<'POM'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
   </dependencies>
 </project>

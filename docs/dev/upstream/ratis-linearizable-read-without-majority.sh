@@ -1,5 +1,5 @@
 #!/bin/bash
-# Apache Ratis 3.3.0 with raft.server.read.option = LINEARIZABLE: one expects a leader to answer a
+# Apache Ratis 3.3.1 with raft.server.read.option = LINEARIZABLE: one expects a leader to answer a
 # read only after a majority has confirmed that it still leads. Where earlier reads were answered and
 # nothing was committed since, it asks nobody: with both followers closed a leader of three goes on to
 # answer, until its election timeout makes it step down. In a partition it answers so beside its
@@ -20,17 +20,17 @@ cat >pom.xml <<'POM'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Apache Ratis 3.3.0: `RaftServer.start()` declares IOException, so one expects it to throw if the
+# Apache Ratis 3.3.1: `RaftServer.start()` declares IOException, so one expects it to throw if the
 # port of its gRPC server is taken, as any server in Java does. It ends the whole process with exit
 # code 1 instead: no catch or finally block of the caller runs. An application that embeds Ratis dies
 # of a port in use, as does the JVM of a test suite. ExitUtils.disableSystemExit(), called before,
@@ -11,7 +11,7 @@ trap 'rm -rf "$dir"' EXIT
 cd "$dir"
 
 dependency() {
-  echo "<dependency><groupId>org.apache.ratis</groupId><artifactId>$1</artifactId><version>3.3.0</version></dependency>"
+  echo "<dependency><groupId>org.apache.ratis</groupId><artifactId>$1</artifactId><version>3.3.1</version></dependency>"
 }
 cat >pom.xml <<POM
 <project>

@@ -156,6 +156,21 @@ final class ManagersTest {
     assertThat(managers.get("m3").managers().members()).hasSize(3);
   }
 
+  /** As after a first start on a full disk, before Ratis has stored a configuration. */
+  @Test
+  void aManagerStartsWithAnEmptyBootstrapConfiguration() throws IOException {
+    managers.with("m1");
+    managers.stop("m1");
+    try (var files = Files.walk(dir.resolve("m1"))) {
+      var file = files.filter(each -> each.endsWith("raft-meta")).findAny().orElseThrow();
+      Files.deleteIfExists(file.resolveSibling("raft-meta.conf"));
+      Files.writeString(file.resolveSibling("raft-meta.bootstrap"), "");
+    }
+    managers.start("m1", Start.FOUND);
+    managers.writeAll("a", 1, 10);
+    assertThat(TestManagers.payloadsOf(managers.get("m1"), "a")).hasSize(10);
+  }
+
   @Test
   void aManagerThatLagsBehindThePurgedLogFollowsWithoutGapOrDouble() throws IOException {
     managers.with("m1", "m2", "m3");

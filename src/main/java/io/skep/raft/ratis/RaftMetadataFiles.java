@@ -30,6 +30,7 @@ public final class RaftMetadataFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataFiles.class);
   private static final String META = "raft-meta";
   private static final String CONFIGURATION = "raft-meta.conf";
+  private static final String BOOTSTRAP = "raft-meta.bootstrap";
   private static final String TERM = "term";
   private static final String VOTE = "votedFor";
 
@@ -74,6 +75,8 @@ public final class RaftMetadataFiles {
    * voted. {@code newestTerm} is the latest term that this process has seen, or -1 at its start.
    */
   public void repair(long newestTerm, String memberId) throws IOException {
+    // Every start supplies the initial members, and Ratis refuses a damaged record of them.
+    Files.deleteIfExists(directory.resolve(BOOTSTRAP));
     var configuration = directory.resolve(CONFIGURATION);
     if (Files.exists(configuration) && !isComplete(configuration)) {
       replace(configuration, readCopy(configuration));

@@ -1,5 +1,5 @@
 /**
- * Code that depends on internals of Ratis 3.3.0: its files, its log appenders and its transport.
+ * Code that depends on internals of Ratis 3.3.1: its files, its log appenders and its transport.
  * Check this package first when Ratis is upgraded.
  */
 @NullMarked

@@ -20,24 +20,24 @@ import org.junit.jupiter.api.Test;
  * DeposedLeaderTest}, and put the new digests here.
  */
 final class RatisInternalsTest {
-  /** The first 12 digits of the SHA-256 of each class file in Ratis 3.3.0. */
+  /** The first 12 digits of the SHA-256 of each class file in Ratis 3.3.1. */
   private static final String KNOWN =
       """
-      c89e04d9d5e9 util.AtomicFileOutputStream
-      7adea179e7cc util.PeerProxyMap
-      9d8f0148c1ab server.raftlog.segmented.LogSegmentPath
-      aa185bb5edb3 server.raftlog.segmented.SegmentedRaftLogFormat
-      77528c6fe859 server.raftlog.segmented.SegmentedRaftLogOutputStream
-      af1788a91bd5 server.raftlog.segmented.SegmentedRaftLogReader
-      620e23796ce5 server.storage.RaftStorageDirectoryImpl
-      7c1ceb935556 server.storage.RaftStorageMetadataFileImpl
-      d1ebddab55b5 server.impl.LeaderElection
-      469c7b0751e4 server.impl.LeaderStateImpl
-      155c0da2d94a server.impl.RaftServerImpl
-      b341f41a18c0 server.impl.VoteContext
-      07533bcbe5ba server.leader.LogAppenderBase
-      5396020b7a55 grpc.server.GrpcLogAppender
-      ffc06bcc9ae9 grpc.server.GrpcServicesImpl
+      eb5c413e650d util.AtomicFileOutputStream
+      60791d4a0679 util.PeerProxyMap
+      d9488d7242ae server.raftlog.segmented.LogSegmentPath
+      0b91b4939a2b server.raftlog.segmented.SegmentedRaftLogFormat
+      27665c8eb9f7 server.raftlog.segmented.SegmentedRaftLogOutputStream
+      7dce671bc438 server.raftlog.segmented.SegmentedRaftLogReader
+      4bdacb90942c server.storage.RaftStorageDirectoryImpl
+      e02f737e8aec server.storage.RaftStorageMetadataFileImpl
+      3db2dcdb9351 server.impl.LeaderElection
+      71ba15c0a793 server.impl.LeaderStateImpl
+      ac582de7a106 server.impl.RaftServerImpl
+      6ac1abcc18dd server.impl.VoteContext
+      95f7e517ed56 server.leader.LogAppenderBase
+      666e7b64fe54 grpc.server.GrpcLogAppender
+      e2f60fc02873 grpc.server.GrpcServicesImpl
       """;
 
   @Test
