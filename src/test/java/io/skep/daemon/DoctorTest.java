@@ -2,10 +2,15 @@ package io.skep.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.skep.agent.engine.Engine;
+import io.skep.agent.engine.EngineException;
+import io.skep.api.http.ListenAddress;
 import io.skep.cli.Main;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +51,35 @@ final class DoctorTest {
     assertThat(all)
         .contains("\"web\"", "skep_tasks")
         .doesNotContain("hush", "SWMTKN", "PRIVATE KEY");
+  }
+
+  @Test
+  void runsAllChecksIfTheEngineDoesNotListItsPlugins() throws IOException {
+    ListenAddress missing = ListenAddress.parse("unix://" + folder + "/none");
+    try (LocalDaemon daemon =
+        new LocalDaemon(folder.resolve("data"), missing, DoctorTest::withoutPluginList)) {
+      daemon.init();
+      assertThat(daemon.skep("doctor").out())
+          .containsPattern("plugins +warning +CSI plugins were not checked")
+          .containsPattern("ports +ok");
+    }
+  }
+
+  private static Engine withoutPluginList(Engine engine) {
+    return (Engine)
+        Proxy.newProxyInstance(
+            Engine.class.getClassLoader(),
+            new Class<?>[] {Engine.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("plugins")) {
+                throw EngineException.unavailable(EngineException.NOT_RUNNING_MESSAGE);
+              }
+              try {
+                return method.invoke(engine, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.skep.diagnosis.doctor;
 
+import io.skep.diagnosis.conditions.ExaminedManager;
 import io.skep.diagnosis.conditions.ExaminedNode;
 import io.skep.diagnosis.health.ComponentHealth;
 import io.skep.leader.DutyStatus;
 import io.skep.model.SnapEngine;
+import io.skep.state.SwarmView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Runs {@code skep doctor}: the node's health check, plus checks for problems that are not fatal
@@ -70,33 +73,40 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
     List<Check> checks = new ArrayList<>();
     checks.add(HostChecks.ports(node, executor));
     checks.addAll(NetworkChecks.ofWorker(node));
-    checks.addAll(PluginChecks.of(node));
-    node.asManager()
-        .ifPresent(
-            manager -> {
-              if (manager.view().cluster() != null) {
-                checks.addAll(
-                    SwarmChecks.of(
-                        manager.view(), node.gossipIsolatedNodes(manager.view()), Instant.now()));
-                checks.addAll(UpgradeChecks.of(manager.view()));
-                checks.addAll(DataChecks.of(manager.view()));
-                checks.addAll(NetworkChecks.subnetOverlapWarnings(manager.view()));
-              }
-              checks.addAll(CassandraChecks.of(manager.journal()));
-              if (manager.duties().isEmpty()) {
-                checks.add(
-                    Check.ok(
-                        "duties",
-                        "The leader runs them: run \"skep doctor\" on the one in \"docker node"
-                            + " ls\"."));
-              }
-              manager.duties().stream()
-                  .filter(DutyStatus::isWaiting)
-                  .forEach(
-                      duty ->
-                          checks.add(Check.warning("duties", duty.name() + ": " + duty.detail())));
-            });
+    checks.addAll(isolated("plugins", () -> PluginChecks.of(node)));
+    node.asManager().ifPresent(manager -> checks.addAll(managerChecks(node, manager)));
     return checks;
+  }
+
+  private static List<Check> managerChecks(ExaminedNode node, ExaminedManager manager) {
+    List<Check> checks = new ArrayList<>();
+    SwarmView view = manager.view();
+    if (view.cluster() != null) {
+      checks.addAll(SwarmChecks.of(view, node.gossipIsolatedNodes(view), Instant.now()));
+      checks.addAll(UpgradeChecks.of(view));
+      checks.addAll(DataChecks.of(view));
+      checks.addAll(NetworkChecks.subnetOverlapWarnings(view));
+    }
+    checks.addAll(isolated("cassandra", () -> CassandraChecks.of(manager.journal())));
+    if (manager.duties().isEmpty()) {
+      checks.add(
+          Check.ok(
+              "duties",
+              "The leader runs them: run \"skep doctor\" on the one in \"docker node ls\"."));
+    }
+    manager.duties().stream()
+        .filter(DutyStatus::isWaiting)
+        .forEach(duty -> checks.add(Check.warning("duties", duty.name() + ": " + duty.detail())));
+    return checks;
+  }
+
+  /** Runs checks that call another program, whose failure must not hide the other checks. */
+  private static List<Check> isolated(String name, Supplier<List<Check>> checks) {
+    try {
+      return checks.get();
+    } catch (RuntimeException e) {
+      return List.of(Check.error(name, "This could not be checked: " + e.getMessage()));
+    }
   }
 
   private Check checkHealthyComponent(

@@ -1,7 +1,7 @@
 package io.skep.diagnosis.doctor;
 
-import com.datastax.oss.driver.api.core.DriverException;
 import io.skep.diagnosis.conditions.ExaminedNode;
+import io.skep.external.csi.DriverException;
 import io.skep.external.csi.DriverPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
