@@ -1,5 +1,6 @@
 package io.skep.daemon;
 
+import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.skep.agent.engine.Engine;
@@ -62,6 +63,22 @@ final class DoctorTest {
       assertThat(daemon.skep("doctor").out())
           .containsPattern("plugins +warning +CSI plugins were not checked")
           .containsPattern("ports +ok");
+    }
+  }
+
+  @Test
+  void doesNotRepeatTheLastKnownQuorumAfterItsLoss() throws IOException {
+    try (LocalDaemon first = new LocalDaemon(folder.resolve("a"))) {
+      try (LocalDaemon second = new LocalDaemon(folder.resolve("b"))) {
+        second.join(first, first.init(), "Manager");
+        await().until(() -> first.skep("doctor").out().contains("2 of 2 managers are reachable"));
+      }
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(first.skep("doctor").out())
+                      .containsPattern("quorum +error +This manager reaches no leader")
+                      .doesNotContainPattern("(duties|managers|nodes) +ok"));
     }
   }
 

@@ -59,7 +59,11 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
     if (node.isPresent()) {
       checks.addAll(swarmChecks(node.get()));
     }
-    return checks;
+    boolean hasLeader =
+        components.getOrDefault("leader", ComponentHealth.OK).equals(ComponentHealth.OK);
+    return hasLeader || node.flatMap(ExaminedNode::asManager).isEmpty()
+        ? checks
+        : SwarmChecks.withoutLeader(checks);
   }
 
   /** Checks how fast the event log grows, if this node is a manager; blocks. */

@@ -30,6 +30,9 @@ final class SwarmChecks {
   /** How long a node that has joined or returned may take to appear in the gossip protocol. */
   private static final Duration GOSSIP_GRACE_PERIOD = Duration.ofMinutes(2);
 
+  /** The checks whose good result needs a current state, which only a leader keeps up to date. */
+  private static final Set<String> NEEDING_LEADER = Set.of("duties", "gossip", "managers", "nodes");
+
   private SwarmChecks() {}
 
   static List<Check> of(SwarmView view, Set<NodeId> withoutGossip, Instant now) {
@@ -37,6 +40,18 @@ final class SwarmChecks {
             Stream.of(
                 quorum(view), gossip(view, withoutGossip, now), versions(UpgradeStatus.of(view))),
             Stream.concat(defaults(view).stream(), conditions(view).stream()))
+        .toList();
+  }
+
+  /** Corrects the results of a manager that reaches no leader, and so has an outdated state. */
+  static List<Check> withoutLeader(List<Check> checks) {
+    Check noQuorum =
+        Check.error(
+            "quorum",
+            "This manager reaches no leader with a quorum: start the managers that are down.");
+    return checks.stream()
+        .filter(each -> !(each.status().equals("ok") && NEEDING_LEADER.contains(each.check())))
+        .map(each -> each.check().equals("quorum") ? noQuorum : each)
         .toList();
   }
 
