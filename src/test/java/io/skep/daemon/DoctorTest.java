@@ -3,10 +3,13 @@ package io.skep.daemon;
 import static io.skep.testbed.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.agent.engine.Engine;
 import io.skep.agent.engine.EngineException;
 import io.skep.api.http.ListenAddress;
 import io.skep.cli.Main;
+import io.skep.membership.hosts.SetupPlan;
 import io.skep.testbed.LocalDaemon;
 import io.skep.testbed.Ran;
 import java.io.IOException;
@@ -79,6 +82,19 @@ final class DoctorTest {
                   assertThat(first.skep("doctor").out())
                       .containsPattern("quorum +error +This manager reaches no leader")
                       .doesNotContainPattern("(duties|managers|nodes) +ok"));
+    }
+  }
+
+  @Test
+  void warnsOnAManagerThatLacksTheDailyBackupOfItsSwarm() throws IOException {
+    try (LocalDaemon daemon = new LocalDaemon(folder.resolve("data"))) {
+      daemon.init();
+      assertThat(daemon.skep("doctor").out()).doesNotContain("daily backup");
+      JsonNode swarm = daemon.get("/swarm");
+      ObjectNode spec = swarm.withObject("Spec");
+      spec.withObject("Labels").put(SetupPlan.LABEL, "true");
+      daemon.post("/swarm/update?version=" + swarm.at("/Version/Index"), spec.toString());
+      assertThat(daemon.skep("doctor").out()).containsPattern("backup +warning +.*no daily backup");
     }
   }
 

@@ -117,6 +117,11 @@ public final class BackupWatch {
                         .formatted(parseTime(stateLine).truncatedTo(ChronoUnit.SECONDS), advice)));
   }
 
+  /** Whether the timer is off, and the settings do not say that backups are made another way. */
+  public boolean isUnconfigured() {
+    return settings.getString(MAX_AGE_SETTING).equals("auto") && timerEnabledAt().isEmpty();
+  }
+
   private Optional<Instant> timerEnabledAt() {
     try {
       return Optional.of(Files.getLastModifiedTime(timer, LinkOption.NOFOLLOW_LINKS).toInstant());

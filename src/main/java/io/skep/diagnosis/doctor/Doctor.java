@@ -87,6 +87,7 @@ public record Doctor(List<String> settingsWarnings, Path dataDir, Executor execu
     SwarmView view = manager.view();
     if (view.cluster() != null) {
       checks.addAll(SwarmChecks.of(view, node.gossipIsolatedNodes(view), Instant.now()));
+      SwarmChecks.dailyBackup(view, node.backups()).ifPresent(checks::add);
       checks.addAll(UpgradeChecks.of(view));
       checks.addAll(DataChecks.of(view));
       checks.addAll(NetworkChecks.subnetOverlapWarnings(view));

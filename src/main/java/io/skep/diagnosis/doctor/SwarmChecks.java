@@ -1,8 +1,10 @@
 package io.skep.diagnosis.doctor;
 
 import io.skep.audit.history.DisplayNames;
+import io.skep.diagnosis.conditions.BackupWatch;
 import io.skep.entity.node.ManagerStatus;
 import io.skep.entity.node.NodeState;
+import io.skep.membership.hosts.SetupPlan;
 import io.skep.model.Default;
 import io.skep.model.Feature;
 import io.skep.model.NodeId;
@@ -128,6 +130,18 @@ final class SwarmChecks {
             "No gossip with "
                 + String.join(", ", missing)
                 + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
+  }
+
+  /** Warns on a manager that {@code skep setup} has not given its timer, as after a promotion. */
+  static Optional<Check> dailyBackup(SwarmView view, BackupWatch backups) {
+    return Optional.ofNullable(view.cluster())
+        .map(cluster -> cluster.value().spec().labels())
+        .filter(labels -> labels.containsKey(SetupPlan.LABEL) && backups.isUnconfigured())
+        .map(
+            _ ->
+                Check.warning(
+                    "backup",
+                    "This manager makes no daily backup: run \"skep setup\" again with all hosts."));
   }
 
   /** Warns if the swarm keeps an old release's defaults, which allow two writers on a volume. */
