@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.tools.ProcessContext;
 import io.skep.external.files.Directories;
+import io.skep.external.process.ExitHooks;
 import io.skep.model.display.PlainText;
 import io.skep.model.image.BuildTag;
 import io.skep.model.spec.container.ImageName;
@@ -70,7 +71,7 @@ public final class ImageBuilder {
   public void build(String buildId, Consumer<ProcessBuilder> pointAtEngine, Consumer<String> warn) {
     try {
       Path directory = Files.createTempDirectory("skep-build");
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
+      ExitHooks.add(() -> delete(directory));
       try {
         ObjectNode model = withBuildTags(buildId, directory, warn);
         // Write a new file, because the user's may be a pipe, or a stack file that Compose refuses.
@@ -173,7 +174,7 @@ public final class ImageBuilder {
                         .collect(Collectors.joining(" ", "exec ", " >&2 </dev/null\n"))))
             .collect(Collectors.joining("\n"));
     Process process = tool.start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+    ExitHooks.add(process::destroy);
     try (var in = process.getOutputStream()) {
       in.write(script.getBytes(StandardCharsets.UTF_8));
     }

@@ -7,6 +7,7 @@ import io.skep.cli.client.ApiClient;
 import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.DockerEnvironment;
+import io.skep.external.process.ExitHooks;
 import io.skep.model.Feature;
 import io.skep.model.UrlText;
 import io.skep.model.image.BuildTag;
@@ -66,7 +67,7 @@ public final class StackBuild implements AutoCloseable {
       }
       removeOldTags(client);
     }
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+    ExitHooks.add(this::close);
     try (DockerEnvironment docker = new DockerEnvironment(api.endpoint(), Map.of())) {
       builder.build(buildId, docker::applyTo, warn);
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.skep.cli.client;
 
 import io.skep.cli.tunnel.TokenRelay;
+import io.skep.external.process.ExitHooks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ public final class DockerEnvironment implements AutoCloseable {
   public DockerEnvironment(Endpoint endpoint, Map<String, String> headers) throws IOException {
     tempDirectory = Files.createTempDirectory("skep");
     // The directory may hold a copy of the user's registry logins, so delete it on Ctrl-C too.
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+    ExitHooks.add(this::close);
     String authorization = endpoint.authorization().orElse(null);
     Path socket = tempDirectory.resolve("s");
     // A local relay handles tokens and TLS. A Docker context would not work: Compose passes the

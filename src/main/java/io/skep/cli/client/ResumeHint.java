@@ -1,5 +1,6 @@
 package io.skep.cli.client;
 
+import io.skep.external.process.ExitHooks;
 import java.io.PrintWriter;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -8,7 +9,7 @@ public final class ResumeHint implements AutoCloseable {
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
   public ResumeHint(PrintWriter out) {
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> printIfOpen(out)));
+    ExitHooks.add(() -> printIfOpen(out));
   }
 
   private void printIfOpen(PrintWriter out) {

@@ -6,6 +6,7 @@ import io.skep.cli.client.ApiClientOptions;
 import io.skep.cli.client.CommandFailed;
 import io.skep.cli.client.ServiceNames;
 import io.skep.cli.client.ServiceNames.SelectedService;
+import io.skep.external.process.ExitHooks;
 import io.skep.model.input.MomentParser;
 import io.skep.model.input.When;
 import java.io.IOException;
@@ -167,12 +168,14 @@ public final class LogsCommand implements Callable<Integer> {
         reader.readFrames(log.getBody());
       }
     } catch (IOException | RuntimeException e) {
-      reader
-          .errors()
-          .accept(
-              e instanceof IOException
-                  ? "the connection was lost"
-                  : String.valueOf(e.getMessage()));
+      if (!ExitHooks.isExiting()) {
+        reader
+            .errors()
+            .accept(
+                e instanceof IOException
+                    ? "the connection was lost"
+                    : String.valueOf(e.getMessage()));
+      }
     } finally {
       openStreams.countDown();
     }

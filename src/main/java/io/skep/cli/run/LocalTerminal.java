@@ -1,6 +1,7 @@
 package io.skep.cli.run;
 
 import io.skep.cli.client.CommandFailed;
+import io.skep.external.process.ExitHooks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,7 +25,7 @@ final class LocalTerminal {
   synchronized void makeRaw() {
     savedSettings = stty("-g").orElse(null);
     if (savedSettings != null) {
-      Runtime.getRuntime().addShutdownHook(new Thread(this::restore));
+      ExitHooks.add(this::restore);
       var _ = stty("raw", "-echo", "-iexten");
     }
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skep.cli.tunnel.SshProcesses.SshProcess;
 import io.skep.external.files.Directories;
+import io.skep.external.process.ExitHooks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -61,7 +62,7 @@ public final class RootShell implements AutoCloseable {
         Relay.listen(
             UnixDomainSocketAddress.of(socket()),
             () -> Relay.Upstream.of(start(DIAL_COMMAND).process()));
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+    ExitHooks.add(this::close);
   }
 
   /** Returns the local socket that is proxied to the remote Skep daemon. */

@@ -2,6 +2,7 @@ package io.skep.cli.tunnel;
 
 import io.skep.cli.tunnel.SshProcesses.SshProcess;
 import io.skep.external.files.Directories;
+import io.skep.external.process.ExitHooks;
 import io.skep.model.SwarmHeader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -73,7 +74,7 @@ public final class SshTunnel implements AutoCloseable {
               host, skepSocket, new SshProcesses(host, environment, controlSocket, timeout)));
     }
     this.route = routes.getFirst();
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+    ExitHooks.add(this::close);
     listeners.add(
         Relay.listen(
             UnixDomainSocketAddress.of(socket()),
