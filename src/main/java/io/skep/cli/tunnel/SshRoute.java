@@ -81,8 +81,7 @@ final class SshRoute {
             (secondProblem.equals(problem)
                     ? secondProblem
                     : problem + "; at " + skepSocket + ": " + secondProblem)
-                + ". If Skep runs on that host, root there can let you in by: skep context --user "
-                + (configured.user().isEmpty() ? "USER" : configured.user()));
+                + hint(secondProblem));
       }
       resolved = fallback;
       wasFound = true;
@@ -90,6 +89,13 @@ final class SshRoute {
     } finally {
       closeInput(first);
     }
+  }
+
+  private String hint(String problem) {
+    return problem.contains("no such file") || problem.contains("connection refused")
+        ? ". Skep does not run on that host"
+        : ". If Skep runs on that host, root there can let you in by: skep context --user "
+            + (configured.user().isEmpty() ? "USER" : configured.user());
   }
 
   /** Closes the input. The ssh process stays alive while other sessions use its connection. */
