@@ -81,7 +81,7 @@ final class OldCopiesTest {
           .contains(
               "Deleted volume rows on",
               "Deleted volume rows.replaced-",
-              "WARNING: it has data that the current copy lacks");
+              "WARNING: it may have data that the current copy lacks");
       assertThat(second.engine().volumes().find("rows")).isEmpty();
       assertThat(table("first", "rows")).hasContent("orders");
 

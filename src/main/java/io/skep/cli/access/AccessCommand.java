@@ -273,7 +273,10 @@ public final class AccessCommand {
       return;
     }
     postAndPrint(
-        options, "/protection", Map.of("rules", orEmpty(rules)), "Protected: " + orEmpty(rules));
+        options,
+        "/protection",
+        Map.of("rules", orEmpty(rules)),
+        "Protected: " + (rules == null ? "nothing" : String.join(" ", rules)));
   }
 
   @Command(description = "List the requests that wait for a second person, or to be repeated.")

@@ -91,7 +91,7 @@ final class PruneCommand implements Runnable {
             : verb
                 + what
                 + (copy.path("unique").asBoolean() && !isUnreachable(copy)
-                    ? ". WARNING: it has data that the current copy lacks"
+                    ? ". WARNING: it may have data that the current copy lacks"
                     : ""));
   }
 }

@@ -129,7 +129,7 @@ final class SwarmChecks {
             "gossip",
             "No gossip with "
                 + String.join(", ", missing)
-                + ", so their failures are noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
+                + ", so a failure there is noticed late. Run \"skep doctor\" there; if it finds no cause, check that 7946/tcp is open between all nodes.");
   }
 
   /** Warns on a manager that {@code skep setup} has not given its timer, as after a promotion. */

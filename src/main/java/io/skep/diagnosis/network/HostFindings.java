@@ -37,7 +37,7 @@ public final class HostFindings {
           finding(
               node,
               "cannot apply its network settings, so new tasks wait: " + report.problem(),
-              "remove this cause; the node tries again by itself"));
+              "once that is mended, the node goes on by itself"));
     }
     if (!report.heldPorts().isEmpty()) {
       faults.add(

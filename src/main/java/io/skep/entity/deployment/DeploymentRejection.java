@@ -24,7 +24,8 @@ public sealed interface DeploymentRejection extends Rejection {
   record AlreadyEnded(String id, DeploymentState outcome) implements DeploymentRejection {
     @Override
     public String message() {
-      return "deployment %s: %s (expected: one that is under way)".formatted(id, outcome.apiName());
+      return "deployment %s has already ended: %s (expected: one that is under way)"
+          .formatted(id, outcome.apiName());
     }
   }
 }
