@@ -15,13 +15,12 @@ public final class ExitHooks {
   private static final Deque<Runnable> HOOKS = new ConcurrentLinkedDeque<>();
   private static volatile boolean isExiting;
 
-  static {
-    Runtime.getRuntime().addShutdownHook(new Thread(ExitHooks::runAll));
-  }
-
   private ExitHooks() {}
 
-  public static void add(Runnable cleanup) {
+  public static synchronized void add(Runnable cleanup) {
+    if (HOOKS.isEmpty() && !isExiting) {
+      Runtime.getRuntime().addShutdownHook(new Thread(ExitHooks::runAll));
+    }
     HOOKS.push(cleanup);
   }
 
