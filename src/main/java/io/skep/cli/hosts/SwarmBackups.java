@@ -76,11 +76,12 @@ record SwarmBackups(String contextName, Consumer<String> progress) {
         """
         set -e
         printf '%%s\\n' %s >/etc/skep/backup-recipients
-        systemctl start skep-backup.service && systemctl --quiet enable --now skep-backup.timer || {
+        systemctl start skep-backup.service || {
           journalctl -u skep-backup -n 5 -o cat --no-pager >&2
           rm /etc/skep/backup-recipients
           exit 1
         }
+        systemctl --quiet enable --now skep-backup.timer
         """
             .formatted(keys);
     withoutBackups.forEach(host -> host.run(script));
