@@ -76,12 +76,13 @@ record SwarmBackups(String contextName, Consumer<String> progress) {
         """
         set -e
         printf '%%s\\n' %s >/etc/skep/backup-recipients
+        systemctl --quiet enable --now skep-backup.timer
         systemctl start skep-backup.service || {
           journalctl -u skep-backup -n 5 -o cat --no-pager >&2
           rm /etc/skep/backup-recipients
+          systemctl --quiet disable --now skep-backup.timer
           exit 1
         }
-        systemctl --quiet enable --now skep-backup.timer
         """
             .formatted(keys);
     withoutBackups.forEach(host -> host.run(script));
