@@ -1,4 +1,4 @@
-/** Runs other programs, with limits on their time and output. */
+/** Runs other programs, with limits on their time and output, and cleans up at the exit. */
 @NullMarked
 package io.skep.external.process;
 
