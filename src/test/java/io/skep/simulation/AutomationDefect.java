@@ -65,7 +65,7 @@ record AutomationDefect(String law, Mutation mutation) {
                 "if (entry == null || due == null || due.isAfter(now)) {",
                 "if (office == null) { office = now; seen = view.index(); }"
                     + "if (due != null && entry.desiredIndex() <= seen) {"
-                    + ("  due = Schedule.of(entry.value().spec()).get().after("
+                    + ("  due = Schedule.of(entry.value().spec()).get().nextAfter("
                         + from
                         + ").get(); }")
                     + "if (entry == null || due == null || due.isAfter(now)) {")

@@ -67,7 +67,7 @@ record Mutation(String name, List<Patch> patches) {
                 "orchestrator/RestartSupervisor",
                 "return history.restarts().size();",
                 "return history.restarts().stream().filter(time -> !time.isBefore("
-                    + "OFFICE.computeIfAbsent(service.ids(), key -> service.now()))).count();")
+                    + "OFFICE.computeIfAbsent(service.newTaskIds(), key -> service.now()))).count();")
             .and(
                 "orchestrator/RestartSupervisor",
                 "  private final ServiceContext service;",

@@ -1,6 +1,7 @@
 package io.skep.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.skep.tiers.Divisible;
 import java.util.ArrayList;
@@ -23,6 +24,15 @@ final class MutationTest {
   void everyDefectHasItsPlaceInTheSource() {
     assertThat(Stream.concat(ofCore(), ofAutomation()))
         .allSatisfy(mutation -> assertThat(MutatedProduct.sources(mutation)).isNotEmpty());
+  }
+
+  @Test
+  @Tag("integration")
+  void everyDefectCompiles() {
+    assertThat(Stream.concat(ofCore(), ofAutomation()))
+        .allSatisfy(
+            mutation ->
+                assertThatCode(() -> MutatedProduct.of(mutation)).doesNotThrowAnyException());
   }
 
   @Test
