@@ -38,7 +38,9 @@ final class OldSnapshotTest {
   }
 
   private static String awaitRefusal(Host manager, Host worker) {
-    eventually(() -> assertThat(manager.api().skep("health").out()).contains("put back"));
+    eventually(
+        () ->
+            assertThat(manager.api().skep("health").out()).contains("was reverted to a snapshot"));
     awaitState(manager, worker.id(), "ready");
     return manager.api().skep("health").out();
   }
@@ -63,14 +65,17 @@ final class OldSnapshotTest {
     awaitState(manager.start(), worker.id(), "unknown");
     worker.start();
     String advice = awaitRefusal(manager, worker);
-    assertThat(worker.health("swarm")).contains("put back");
+    assertThat(worker.health("swarm")).contains("was reverted to a snapshot");
     assertThat(worker.containers()).hasSize(2).isEqualTo(newer);
 
     manager.run(command(advice, "docker swarm init"));
     assertWorks(manager, worker);
     // The task that had ended since the snapshot went on counting as running.
     eventually(() -> assertThat(worker.containers()).hasSize(2).doesNotContainAnyElementsOf(newer));
-    eventually(() -> assertThat(manager.api().skep("health").out()).doesNotContain("put back"));
+    eventually(
+        () ->
+            assertThat(manager.api().skep("health").out())
+                .doesNotContain("was reverted to a snapshot"));
   }
 
   @Test
