@@ -204,8 +204,9 @@ public final class SkepDaemon implements AutoCloseable {
         throw new IllegalStateException("the daemon ended before it was ready:\n" + tail());
       }
     } catch (TimeoutException e) {
+      String output = tail() + threads(process);
       kill9();
-      throw new IllegalStateException("not ready after " + Wait.TIMEOUT + ":\n" + tail(), e);
+      throw new IllegalStateException("not ready after " + Wait.TIMEOUT + ":\n" + output, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
@@ -295,12 +296,12 @@ public final class SkepDaemon implements AutoCloseable {
   }
 
   /** Returns a thread dump from the daemon's log, to analyze a failure. */
-  private String threads(Process running) throws InterruptedException {
+  private String threads(Process running) {
     int said = log().length();
     running
         .children()
         .forEach(child -> Ran.of(STOP_LIMIT, List.of("kill", "-QUIT", "" + child.pid())));
-    running.waitFor(3, TimeUnit.SECONDS);
+    running.onExit().completeOnTimeout(running, 3, TimeUnit.SECONDS).join();
     return "\n" + log().substring(said);
   }
 
