@@ -133,11 +133,20 @@ public final class CassandraCluster implements AutoCloseable {
     secrets.orElseThrow().certify(List.of(places.get(node).address()), List.of(address));
   }
 
-  /** Runs statements as the superuser, until all have succeeded; they must bear repetition. */
+  /**
+   * Runs statements as the superuser, until all have succeeded; they must bear repetition. Each
+   * waits until all nodes have its schema, as the driver waits only 10 s and then goes on.
+   */
   public void administer(String... statements) {
     asSuperuser(
         "Cassandra to execute " + List.of(statements),
-        session -> List.of(statements).forEach(session::execute));
+        session -> {
+          for (var statement : statements) {
+            session.execute(statement);
+            await("the Cassandra nodes to agree on the schema")
+                .until(session::checkSchemaAgreement);
+          }
+        });
   }
 
   /**
