@@ -42,6 +42,7 @@ final class NetworkUpgrade {
   private void steps(Path previous) {
     for (SkepDaemon daemon : swarm.daemons()) {
       daemon.environment("SKEP_NO_AOT", "1");
+      daemon.environment("SKEP_JAVA_OPTS", Upgrade.MORE_CARRIERS);
       daemon.install(previous);
       daemon.restart();
     }

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * managers of 0.1.0 are first upgraded together, the only way in which they keep their containers.
  */
 public final class Upgrade {
+  /** Releases before 0.4.0 have no CarrierWatchdog, so with two carriers a start can deadlock. */
+  static final String MORE_CARRIERS = "-Djdk.virtualThreadScheduler.parallelism=16";
+
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private static final int WORKER = 3;
 
@@ -84,7 +87,8 @@ public final class Upgrade {
       daemon.environment("SKEP_NO_AOT", "1");
       // Up to 0.2.0, a pause of 2.5 s on a busy machine costs a node its tasks.
       // A daemon without its start-up cache can also need longer than the usual restart grace.
-      daemon.environment("SKEP_JAVA_OPTS", "-Dskep.nodes.quiet=1m -Dskep.nodes.restart-grace=3m");
+      daemon.environment(
+          "SKEP_JAVA_OPTS", "-Dskep.nodes.quiet=1m -Dskep.nodes.restart-grace=3m " + MORE_CARRIERS);
       daemon.install(previous);
       daemon.restart();
     }

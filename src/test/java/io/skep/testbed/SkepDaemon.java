@@ -275,11 +275,9 @@ public final class SkepDaemon implements AutoCloseable {
             launcher != null ? List.of(launcher.toString(), "daemon") : DaemonCommand.of(role()));
     if (launcher == null) {
       command.addAll(1, settings);
-    } else {
-      // Releases before 0.4.0 have no CarrierWatchdog, so with two carriers a start can deadlock.
-      String jvmOptions =
-          "-Djdk.virtualThreadScheduler.parallelism=16 " + String.join(" ", settings);
-      variables.merge("SKEP_JAVA_OPTS", jvmOptions, (own, more) -> more + " " + own);
+    } else if (!settings.isEmpty()) {
+      variables.merge(
+          "SKEP_JAVA_OPTS", String.join(" ", settings), (own, more) -> more + " " + own);
     }
     command.addAll(List.of("--data-dir", dataFolder().toString(), "--host", api.toString()));
     command.addAll(List.of("--engine", host.engineUri().toString()));
