@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
@@ -88,7 +89,21 @@ final class SetClockTest {
     swarm.boot("m2");
     swarm.join("m2", "manager", first);
     until("two managers", () -> swarm.nodes(first).stream().allMatch(Node::isWell));
+    writeEventsUntilTheTimeIsKnownTo(swarm.member("m2"));
     restartsAfterItsDelay(() -> swarm.docker(first).ok("node", "demote", "m1"));
+  }
+
+  /**
+   * A follower learns the swarm's steady time from two events that are 2 s apart, and saves it. If
+   * it leads before that, it trusts its own clock (decision 0040).
+   */
+  private static void writeEventsUntilTheTimeIsKnownTo(Member follower) {
+    until(
+        "the follower's clock file",
+        () -> {
+          swarm.docker(first).ok("node", "update", "--label-add=at=" + System.nanoTime(), "m1");
+          return Files.exists(follower.state().resolve("swarm/clock"));
+        });
   }
 
   private static void restartsAfterItsDelay(Runnable meanwhile) {
