@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.skep.testbed.DockerCli;
 import io.skep.testbed.EngineTest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
@@ -102,7 +101,7 @@ final class SetClockTest {
         "the follower's clock file",
         () -> {
           swarm.docker(first).ok("node", "update", "--label-add=at=" + System.nanoTime(), "m1");
-          return Files.exists(follower.state().resolve("swarm/clock"));
+          return follower.shell("test -e " + follower.state() + "/swarm/clock").exit() == 0;
         });
   }
 
