@@ -81,7 +81,12 @@ final class MigratedStacksTest {
           .isEqualTo(ports);
 
       swarm.moveBack();
-      check(swarm, stacks, "returned");
+      try {
+        check(swarm, stacks, "returned");
+      } catch (RuntimeException e) {
+        System.out.println(swarm.describeEngines());
+        throw e;
+      }
       assertThat(slots(swarm, services)).isEqualTo(slots);
     }
   }

@@ -239,6 +239,19 @@ final class MovingSwarm implements AutoCloseable {
         .toList();
   }
 
+  /** Returns each host's containers, NAT rules and engine log, to explain a failure. */
+  String describeEngines() {
+    StringBuilder text = new StringBuilder();
+    for (String name : names) {
+      String rules = "iptables-save -t nat; nft list tables; ss -ltn";
+      text.append("\n== ").append(name).append('\n');
+      text.append(engine(name).run("ps", "-a", "--format={{.Names}} {{.Status}} {{.Ports}}").out());
+      text.append(Ran.of(machine(name).inside(List.of("sh", "-c", rules))).out());
+      text.append(host(name).log());
+    }
+    return text.toString();
+  }
+
   /** Runs a shell script in one of the {@link #containers}. */
   Ran in(String container, String script) {
     String[] parts = container.split(" ", 2);
