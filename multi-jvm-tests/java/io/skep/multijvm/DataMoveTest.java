@@ -39,11 +39,6 @@ final class DataMoveTest {
   @BeforeAll
   static void start() {
     swarm = Swarm.start("carry", 3);
-    for (int host = 1; host < 3; host++) {
-      swarm
-          .run(host, "tc qdisc add dev eth0 root tbf rate 40mbit burst 64kb latency 400ms")
-          .orThrow();
-    }
     swarm
         .docker(0)
         .ok(
@@ -63,6 +58,16 @@ final class DataMoveTest {
   @AfterAll
   static void stop() {
     swarm.close();
+  }
+
+  /** Slows the copy, so that a test can interrupt it. A host that lost its power has no limit. */
+  @BeforeEach
+  void limitBandwidth() {
+    for (int host = 1; host < 3; host++) {
+      swarm
+          .run(host, "tc qdisc replace dev eth0 root tbf rate 40mbit burst 64kb latency 400ms")
+          .orThrow();
+    }
   }
 
   @BeforeEach
