@@ -239,13 +239,17 @@ final class MovingSwarm implements AutoCloseable {
         .toList();
   }
 
-  /** Returns each host's containers, NAT rules and engine log, to explain a failure. */
+  /** Returns each host's containers, their output, NAT rules and engine log. */
   String describeEngines() {
     StringBuilder text = new StringBuilder();
     for (String name : names) {
       String rules = "iptables-save -t nat; nft list tables; ss -ltn";
       text.append("\n== ").append(name).append('\n');
       text.append(engine(name).run("ps", "-a", "--format={{.Names}} {{.Status}} {{.Ports}}").out());
+      for (String container : engine(name).lines("ps", "-a", "--format={{.Names}}")) {
+        Ran logs = engine(name).run("logs", "--tail=20", container);
+        text.append(container).append(":\n").append(logs.out()).append(logs.err());
+      }
       text.append(Ran.of(machine(name).inside(List.of("sh", "-c", rules))).out());
       text.append(host(name).log());
     }
