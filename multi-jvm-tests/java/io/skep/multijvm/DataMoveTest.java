@@ -60,16 +60,6 @@ final class DataMoveTest {
     swarm.close();
   }
 
-  /** Slows the copy, so that a test can interrupt it. A host that lost its power has no limit. */
-  @BeforeEach
-  void limitBandwidth() {
-    for (int host = 1; host < 3; host++) {
-      swarm
-          .run(host, "tc qdisc replace dev eth0 root tbf rate 40mbit burst 64kb latency 400ms")
-          .orThrow();
-    }
-  }
-
   @BeforeEach
   void find() {
     await()
@@ -101,9 +91,18 @@ final class DataMoveTest {
     return LocalDaemon.json(swarm.daemon(0).skep("api", "GET", "/skep/v1/moves/db").orThrow());
   }
 
+  /** The copy would take a minute at first, so that a slow machine also sees it under way. */
   private void drainUntilMidCopy() {
+    limitSender("8mbit");
     swarm.daemon(0).skep("drain", "--move-data", "--yes", "--detach", "carry" + from).orThrow();
     await().until(() -> move().at("/progress/bytes").asLong() > 5_000_000);
+    limitSender("40mbit");
+  }
+
+  private void limitSender(String rate) {
+    swarm
+        .run(from, "tc qdisc replace dev eth0 root tbf rate " + rate + " burst 64kb latency 400ms")
+        .orThrow();
   }
 
   private void hasMovedWhole(String container) {
