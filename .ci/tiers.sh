@@ -167,6 +167,10 @@ changed_since() {
 # Runs a class of io.skep.tiers, with the steps after its arguments.
 run_planner() {
   class=$1 && shift
+  # An entry of the ledger counts only if the checkout has its commit.
+  if [ "$class" = Ledger ] && [ "$(git -C "$home" rev-parse --is-shallow-repository)" = true ]; then
+    git -C "$home" fetch -q --unshallow || true
+  fi
   steps='checks package apt tutorial tutorial-emulated upkeep compare host-networkd host-networkmanager'
   for release in $releases; do steps="$steps upgrade-$release"; done
   # shellcheck disable=SC2086 # one word for each step
