@@ -88,21 +88,7 @@ final class SetClockTest {
     swarm.boot("m2");
     swarm.join("m2", "manager", first);
     until("two managers", () -> swarm.nodes(first).stream().allMatch(Node::isWell));
-    writeEventsUntilTheTimeIsKnownTo(swarm.member("m2"));
     restartsAfterItsDelay(() -> swarm.docker(first).ok("node", "demote", "m1"));
-  }
-
-  /**
-   * A follower learns the swarm's steady time from two events that are 2 s apart, and saves it. If
-   * it leads before that, it trusts its own clock (decision 0040).
-   */
-  private static void writeEventsUntilTheTimeIsKnownTo(Member follower) {
-    until(
-        "the follower's clock file",
-        () -> {
-          swarm.docker(first).ok("node", "update", "--label-add=at=" + System.nanoTime(), "m1");
-          return follower.shell("test -e " + follower.state() + "/swarm/clock").exit() == 0;
-        });
   }
 
   private static void restartsAfterItsDelay(Runnable meanwhile) {
