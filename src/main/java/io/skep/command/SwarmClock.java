@@ -2,16 +2,14 @@ package io.skep.command;
 
 import io.skep.model.Meta;
 import io.skep.state.ClockShift;
-import io.skep.state.LoggedEvent;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * clock is stepped (set). The leader stores the offset with each event, so that {@link ClockShift}
  * can shift the timestamps in a view (the swarm's state), and delays keep their length.
  *
- * <p>The steady time is the host's monotonic time plus a base. A follower learns the base from
- * arriving events, so that it can continue the steady time as leader. A manager that has not
+ * <p>The steady time is the host's monotonic time plus a base. A follower learns the base by asking
+ * another manager, so that it can continue the steady time as leader. A manager that has not
  * learned it trusts its own clock, unless that is behind the log. Times are milliseconds.
  * Thread-safe.
  */
@@ -34,21 +32,12 @@ public final class SwarmClock implements InstantSource {
   /** Smaller differences are measurement errors, not clock steps. */
   private static final long MIN_STEP_MILLIS = 1_000;
 
-  /** How far apart two events must arrive to show that they are live, not a catch-up. */
-  private static final long MIN_ARRIVAL_GAP_MILLIS = 2_000;
-
-  /** With a larger backlog, events are old even if they are read as fast as they were written. */
-  private static final long MAX_BACKLOG_EVENTS = 1_000;
-
-  private static final int MAX_ARRIVALS = 16;
-
   /** For how long after a step a command may still arrive with a time from before the step. */
   private static final long LATE_COMMAND_WINDOW_MILLIS = 60_000;
 
   private final InstantSource wall;
   private final LongSupplier monotonicNanos;
   private final LongConsumer baseSaver;
-  private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private @Nullable Long base;
   private @Nullable Long savedBase;
   private boolean isLeader;
@@ -56,13 +45,8 @@ public final class SwarmClock implements InstantSource {
   private @Nullable Step lastStep;
   private @Nullable SwarmView shiftedView;
 
-  private record Arrival(long at, long base) { // monotonic time, and the base it implies
-    /** Whether the two events arrived about as far apart as they occurred, unlike in a catch-up. */
-    boolean isLiveAfter(Arrival earlier) {
-      long gap = at - earlier.at;
-      return gap >= MIN_ARRIVAL_GAP_MILLIS && Math.abs(base - earlier.base) <= gap / 4;
-    }
-  }
+  /** The steady time when a manager was asked, and the wall-clock offset in that manager's view. */
+  public record Reading(long steadyTime, long offset) {}
 
   private record Step(long at, long offsetBefore) {} // a clock step, at a monotonic time
 
@@ -91,36 +75,43 @@ public final class SwarmClock implements InstantSource {
     return wall.instant();
   }
 
-  /** Learns the steady time from new events. {@code lastIndex} is the end of this manager's log. */
-  public synchronized void observe(List<LoggedEvent> events, long lastIndex) {
-    Meta last =
-        events.reversed().stream()
-            .filter(ClockShift::hasLeaderTime)
-            .map(event -> event.recorded().meta())
-            .findFirst()
-            .orElse(null);
-    if (isLeader || last == null || lastIndex - events.getLast().index() > MAX_BACKLOG_EVENTS) {
-      return;
-    }
+  /** Whether this manager knows the steady time. */
+  public synchronized boolean isSynchronized() {
+    return base != null;
+  }
+
+  /** Answers another manager's request for the steady time; empty if this one does not know it. */
+  public synchronized Optional<Reading> read(SwarmView view) {
+    return Optional.ofNullable(base).map(it -> new Reading(monotonic() + it, view.clockOffset()));
+  }
+
+  /**
+   * Call this before sending a request for the steady time, and pass the answer to the result. The
+   * leader ignores an answer.
+   */
+  public Consumer<Reading> beginRequest() {
+    long sentAt = monotonic();
+    return reading -> synchronize(reading, sentAt);
+  }
+
+  /**
+   * The reading was taken between the request and the answer, which gives a range for the base. A
+   * base in that range is kept, so a slow answer does no harm. Otherwise the lowest is taken, which
+   * ends no delay early.
+   */
+  private synchronized void synchronize(Reading reading, long sentAt) {
     long now = monotonic();
-    long steady = last.time().toEpochMilli() - Objects.requireNonNullElse(last.clockOffset(), 0L);
-    Arrival arrival = new Arrival(now, steady - now);
-    if (arrivals.stream().anyMatch(arrival::isLiveAfter)) {
-      // An event arrives after it occurred, so the highest base is the most accurate.
-      setBase(arrivals.stream().mapToLong(Arrival::base).reduce(arrival.base(), Math::max));
-    }
-    if (arrivals.isEmpty() || now - arrivals.getLast().at() >= MIN_ARRIVAL_GAP_MILLIS / 4) {
-      arrivals.addLast(arrival);
-    }
-    if (arrivals.size() > MAX_ARRIVALS) {
-      arrivals.removeFirst();
+    long minBase = reading.steadyTime() - now;
+    long maxBase = reading.steadyTime() - sentAt;
+    long current = Objects.requireNonNullElse(base, wall.millis() - reading.offset() - now);
+    if (!isLeader) {
+      setBase(minBase <= current && current <= maxBase ? current : minBase);
     }
   }
 
   /** Starts a term as leader; the view must have all events of earlier terms. */
   public synchronized void becomeLeader(SwarmView view) {
     isLeader = true;
-    arrivals.clear();
     lastStep = null;
     offset = view.clockOffset();
     long now = monotonic();

@@ -58,7 +58,7 @@ public final class ClockShift {
   }
 
   /** Whether a leader's clock dated the event: not for Raft terms, or if its content was erased. */
-  public static boolean hasLeaderTime(LoggedEvent logged) {
+  private static boolean hasLeaderTime(LoggedEvent logged) {
     return logged.kind() != EntityKind.TERM && !(logged.recorded().event() instanceof EmptiedEvent);
   }
 

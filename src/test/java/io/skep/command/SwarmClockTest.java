@@ -13,11 +13,14 @@ import io.skep.state.LiveView;
 import io.skep.state.SwarmView;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The time since an event is the time that has passed, whatever the managers' clocks show. */
@@ -110,73 +113,99 @@ final class SwarmClockTest {
     assertThat(leader.stamp(early).clockOffset()).isNull();
   }
 
+  /** The request takes {@code there} seconds, and the answer {@code back}. */
+  private void ask(SwarmClock asking, SwarmClock asked, int there, int back) {
+    Consumer<SwarmClock.Reading> onAnswer = asking.beginRequest();
+    pass(there);
+    Optional<SwarmClock.Reading> reading = asked.read(live.current());
+    pass(back);
+    reading.ifPresent(onAnswer);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {-1800, 1800})
-  void aFollowerWithAnotherClockGoesOnWhereTheLeaderWas(int ahead) {
+  void aNewManagerWithAnotherClockGoesOnWhereTheLeaderWas(int ahead) {
     SwarmClock leader = new Host(1).lead();
+    NodeId last = join(leader);
+    pass(10);
     Host other = new Host(9);
     other.ahead = Duration.ofSeconds(ahead);
     SwarmClock follower = other.start();
-    live.addListener((_, events) -> follower.observe(events, log.size()));
-    join(leader);
-    pass(3);
-    NodeId last = join(leader);
-    pass(10);
+    ask(follower, leader, 0, 0);
     follower.becomeLeader(live.current());
     assertThat(age(follower, last)).isEqualTo(10);
   }
 
-  /**
-   * On a busy host no two events had the same delay, and the new leader cut a restart delay short.
-   */
-  @Test
-  void aFollowerLearnsFromEventsThatArriveUnevenlyLate() {
+  @ParameterizedTest
+  @CsvSource({"0, 5, 0, 15", "5, 0, 0, 15", "0, 5, 600, 10", "5, 0, 600, 15", "5, 0, -600, 15"})
+  void aSlowAnswerEndsNoDelayEarlyAndLeavesARightClockAlone(
+      int there, int back, int ahead, int expectedAge) {
     SwarmClock leader = new Host(1).lead();
+    NodeId last = join(leader);
+    pass(10);
+    Host other = new Host(9);
+    other.ahead = Duration.ofSeconds(ahead);
+    SwarmClock follower = other.start();
+    ask(follower, leader, there, back);
+    follower.becomeLeader(live.current());
+    assertThat(age(follower, last)).isEqualTo(expectedAge);
+  }
+
+  @Test
+  void aLeaderIgnoresALateAnswer() {
     Host other = new Host(9);
     other.ahead = Duration.ofMinutes(10);
-    SwarmClock follower = other.start();
-    for (int late : new int[] {3, 0, 2, 1}) {
-      join(leader);
-      pass(late);
-      follower.observe(List.of(log.last()), log.size());
-      pass(3);
-    }
-    NodeId last = join(leader);
-    pass(10);
-    follower.becomeLeader(live.current());
-    assertThat(age(follower, last)).isEqualTo(10);
+    SwarmClock formerLeader = other.lead();
+    SwarmClock leader = new Host(1).lead();
+    NodeId node = join(leader);
+    ask(leader, formerLeader, 1, 1);
+    assertThat(age(leader, node)).isEqualTo(2);
   }
 
   @Test
-  void aBurstThatIsReadAsFastAsItWasWrittenTeachesNothing() {
-    SwarmClock leader = new Host(1).lead();
-    join(leader);
-    pass(3);
-    NodeId last = join(leader);
-    pass(600);
-    SwarmClock restarted = new Host(9).start();
-    for (var event : log.log()) {
-      restarted.observe(List.of(event), 100_000);
-      pass(3);
-    }
-    restarted.becomeLeader(live.current());
-    assertThat(age(restarted, last)).isEqualTo(606);
+  void aManagerThatDoesNotKnowTheTimeGivesNoAnswer() {
+    assertThat(new Host(1).start().read(live.current())).isEmpty();
   }
 
+  /** Clocks are set, daemons restart, hosts reboot one at a time, and any manager may lead next. */
   @Test
-  void oldEventsTeachAFollowerNothing() {
-    SwarmClock leader = new Host(1).lead();
-    join(leader);
-    pass(60);
-    NodeId last = join(leader);
-    pass(600);
-    SwarmClock follower = new Host(9).start();
-    for (var event : log.log()) {
-      follower.observe(List.of(event), log.size());
-      pass(3);
+  void agesAreTrueAfterAnySequence() {
+    Random random = new Random(83);
+    Host[] hosts = {new Host(1), new Host(2), new Host(3)};
+    SwarmClock[] clocks = {hosts[0].lead(), hosts[1].start(), hosts[2].start()};
+    ask(clocks[1], clocks[0], 0, 0);
+    ask(clocks[2], clocks[0], 0, 0);
+    NodeId first = join(clocks[0]);
+    int leader = 0;
+    for (int step = 0; step < 2_000; step++) {
+      int at = random.nextInt(3);
+      int other = (at + 1 + random.nextInt(2)) % 3;
+      boolean isElection = false;
+      switch (random.nextInt(7)) {
+        case 0 -> hosts[at].ahead = Duration.ofMinutes(random.nextInt(-600, 600));
+        case 1 -> pass(random.nextInt(100));
+        case 2 -> join(clocks[leader]);
+        case 3 -> ask(clocks[at], clocks[leader], random.nextInt(5), random.nextInt(5));
+        case 4 -> {
+          clocks[at] = hosts[at].start();
+          isElection = at == leader;
+        }
+        case 5 -> {
+          hosts[at] = new Host(random.nextInt(100));
+          hosts[at].ahead = Duration.ofMinutes(random.nextInt(-600, 600));
+          clocks[at] = hosts[at].start();
+          ask(clocks[at], clocks[other], random.nextInt(5), 0);
+          isElection = at == leader;
+        }
+        default -> isElection = true;
+      }
+      if (isElection) {
+        clocks[leader].becomeFollower();
+        leader = random.nextInt(3);
+        clocks[leader].becomeLeader(live.current());
+      }
+      assertThat(age(clocks[leader], first)).as("step %d", step).isEqualTo(passed.toSeconds());
     }
-    follower.becomeLeader(live.current());
-    assertThat(age(follower, last)).isEqualTo(606);
   }
 
   @ParameterizedTest

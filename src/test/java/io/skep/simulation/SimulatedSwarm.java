@@ -104,7 +104,6 @@ final class SimulatedSwarm {
   }
 
   private void watch(SwarmView view, List<LoggedEvent> events) {
-    swarmClocks.forEach(each -> each.observe(events, view.index()));
     SwarmView before = ClockShift.shiftTo(seen, view.clockOffset());
     seen = view;
     for (LoggedEvent event : events) {
@@ -118,6 +117,8 @@ final class SimulatedSwarm {
     if (!hasManagers) {
       return;
     }
+    SwarmClock.Reading reading = swarmClock().read(live.current()).orElseThrow();
+    swarmClocks.forEach(each -> each.beginRequest().accept(reading));
     swarmClock().becomeFollower();
     term++;
     swarmClock().becomeLeader(live.current());

@@ -82,7 +82,6 @@ public final class SwarmManager implements AutoCloseable {
   private final NodeAuthorizer nodeAuthorizer;
   private final NodeDisconnector nodeDisconnector;
   private final LeaderComponents leader; // the parts that work only while this node leads
-  private final SwarmClock clock;
   private final IdSource ids = new IdSource(new SecureRandom());
 
   /**
@@ -97,7 +96,9 @@ public final class SwarmManager implements AutoCloseable {
       Duties.DaemonContext daemonDependencies,
       GroupConfig.Start start) {
     this.secretBox = ManagerFiles.openSecretBox(context);
-    this.clock = ClockFile.open(context.swarmDirectory(), context.clock());
+    SwarmClock clock = ClockFile.open(context.swarmDirectory(), context.clock());
+    ClockSync clockSync = new ClockSync(clock, context.client());
+    CompletableFuture<Void> clockReady = clockSync.initialize(context.state().managers());
     this.leader = new LeaderComponents(context, daemonDependencies, ids, this::system);
     this.nodeAuthorizer = new NodeAuthorizer(context.credentials());
     this.nodeDisconnector = new NodeDisconnector(context.credentials(), gossip, this::isManager);
@@ -111,13 +112,14 @@ public final class SwarmManager implements AutoCloseable {
             nodeAuthorizer,
             start);
     this.checkpoints = ManagerFiles.openCheckpoints(context, journal, secretBox);
+    clockReady.join(); // The ManagerSystem may lead at once.
     this.system =
         new ManagerSystem(
             node.actors(),
             "the swarm",
             journal,
             checkpoints,
-            events -> onEvents(events, journal.log().lastIndex()),
+            this::onEvents,
             view ->
                 leader.termDependencies(
                     journal, clock, secretBox, () -> gossip.unreachableNodes(view.current())));
@@ -183,15 +185,16 @@ public final class SwarmManager implements AutoCloseable {
             leader.progress); // of image and volume transfers
     this.routes =
         new ManagerRoutes(context, node, system, ids, readExecutor)
-            .build(connections, leaderRoute, sessions, tunnels, requests, history.output());
+            .build(connections, leaderRoute, sessions, tunnels, requests, history.output())
+            .and(clockSync.routes(system.view()));
     this.server = ControlPortOpener.open(node.actors(), context, nodeAuthorizer, routes);
     nodeDisconnector.setServer(server);
     leader.announcer.complete(leaderAnnouncer);
+    readExecutor.execute(() -> clockSync.follow(leaderRoute::leader));
   }
 
   /** Handles new events before the view does, to destroy keys and close connections first. */
-  private void onEvents(List<LoggedEvent> events, long lastIndex) {
-    clock.observe(events, lastIndex);
+  private void onEvents(List<LoggedEvent> events) {
     secretBox.destroyRemovedKeys(events);
     nodeDisconnector.onEvents(events);
   }

@@ -60,6 +60,7 @@ public final class WallTest {
       POST needed-images            | 401      in       in       in       shut     shut     shut     shut     shut
       GET keys                      | 401      403      in       403      shut     shut     shut     shut     shut
       GET view-digest/{index}       | 401      403      in       403      shut     shut     shut     shut     shut
+      GET steady-time               | 401      403      in       403      shut     shut     shut     shut     shut
       GET output                    | 401      403      in       403      shut     shut     shut     shut     shut
       POST output                   | 401      403      in       403      shut     shut     shut     shut     shut
       POST ready                    | 401      403      in       403      shut     shut     shut     shut     shut
