@@ -69,7 +69,10 @@ final class OldCopiesTest {
       first.skep("data", "return", "--yes", "db", "--to", home).orThrow();
       awaitRunningOn(first, second);
       assertThat(table("first", "rows")).hasContent("orders");
-      assertThat(first.skep("why", "db").out()).doesNotContain("data were moved");
+      assertThat(first.skep("why", "db").out())
+          .containsOnlyOnce("returns to rows.moved-")
+          .doesNotContain("data were moved");
+      assertThat(first.skep("why", "db.1").out()).contains("returns to rows.moved-");
 
       Path aside = Files.move(table("first", "rows"), folder.resolve("aside"));
       assertThat(first.skep("data", "prune", "--yes").orThrow())

@@ -1,5 +1,6 @@
 package io.skep.audit.history;
 
+import io.skep.entity.data.DataEvent.SlotsReturned;
 import io.skep.entity.node.Node;
 import io.skep.entity.task.Task;
 import io.skep.entity.task.TaskEvent;
@@ -152,8 +153,8 @@ public final class CauseChain {
   }
 
   /**
-   * Adds the assignments that placed tasks away from their local volumes (a slot's "move"): for the
-   * task, its slot (replica) or the whole service. "Homes" are the nodes with those volumes.
+   * Adds the events that last switched a slot (replica) to other data: an assignment away from its
+   * local volumes, a restore or a return to an old copy. "Homes" are the nodes with those volumes.
    */
   private List<LoggedEvent> withRelocations(
       SwarmView view, List<LoggedEvent> chain, boolean ofService) {
@@ -173,7 +174,7 @@ public final class CauseChain {
                 last.kind() == EntityKind.TASK
                     ? eventHistory.streamEventsOf(last.persistenceId())
                     : Stream.empty())
-            .filter(CauseChain::leavesVolumesBehind)
+            .filter(it -> leavesVolumesBehind(it) || it.recorded().event() instanceof SlotsReturned)
             .toList();
     // If the oldest relocation precedes the chain, adds its causes so that a command comes last.
     List<LoggedEvent> oldestCauses =
