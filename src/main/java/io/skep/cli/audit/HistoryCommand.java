@@ -16,8 +16,10 @@ import picocli.CommandLine.Spec;
 /** {@code skep history}: shows what happened to one object. */
 @Command(
     name = "history",
-    description =
-        "Show what happened to a service, task, node, network, secret, config, volume or swarm.")
+    description = {
+      "Show what happened to a service, task, node, network, secret, config, volume or swarm.",
+      "For a service's tasks, and for moves and restores of its data, use 'skep log --service'."
+    })
 public final class HistoryCommand implements Callable<Integer> {
   @Mixin private final ApiClientOptions apiClientOptions = new ApiClientOptions();
   @Mixin private final RevealOption reveal = new RevealOption();
