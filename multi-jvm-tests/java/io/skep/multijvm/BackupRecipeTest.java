@@ -82,7 +82,7 @@ final class BackupRecipeTest {
       assertThat(failed.err()).contains("the restore has failed", "is as it was");
       assertThat(skep("data restore --yes shop_web")).contains("runs with the restored data");
       assertThat(inWeb(LISTING)).isEqualTo(latest).contains("two");
-      assertThat(skep("why shop_web")).contains("is restored from a backup on");
+      assertThat(skep("why shop_web")).contains(" restored shop_web: data from a backup");
 
       swarm.docker(0).ok("node", "rm", "--force", lost);
       skep("stop --yes shop_web");

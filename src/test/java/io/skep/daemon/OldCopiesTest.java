@@ -70,9 +70,9 @@ final class OldCopiesTest {
       awaitRunningOn(first, second);
       assertThat(table("first", "rows")).hasContent("orders");
       assertThat(first.skep("why", "db").out())
-          .containsOnlyOnce("returns to rows.moved-")
+          .containsOnlyOnce(" returned db: to the old copy rows.moved-")
           .doesNotContain("data were moved");
-      assertThat(first.skep("why", "db.1").out()).contains("returns to rows.moved-");
+      assertThat(first.skep("why", "db.1").out()).contains(" returned db: ");
 
       Path aside = Files.move(table("first", "rows"), folder.resolve("aside"));
       assertThat(first.skep("data", "prune", "--yes").orThrow())

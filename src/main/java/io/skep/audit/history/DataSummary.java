@@ -28,14 +28,14 @@ final class DataSummary {
           new EventSummary(
               actor,
               "service " + services,
-              "",
-              "is restored from a backup on " + it.host().hostname());
+              "restored",
+              "data from a backup on " + it.host().hostname());
       case DataEvent.SlotsReturned it ->
           new EventSummary(
               actor,
               "service " + services,
-              "",
-              "returns to %s on %s"
+              "returned",
+              "to the old copy %s on %s"
                   .formatted(
                       it.volumes().stream()
                           .map(DataEvent.Returned::copy)
