@@ -124,7 +124,8 @@ final class EventRoutes {
         new EventStream(
             source,
             selector,
-            new EventVisibility(ClientVisibility.of(request), source.history()::eventsOf),
+            new EventVisibility(
+                ClientVisibility.of(request), source.history()::eventsOf, source.view()::current),
             diskExecutor);
     boolean asBatch = accepts(request, CloudEvents.BATCH_MEDIA_TYPE);
     if (request.query().flag("told")) {

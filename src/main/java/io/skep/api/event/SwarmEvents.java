@@ -4,6 +4,7 @@ import io.skep.api.gate.ClientVisibility;
 import io.skep.api.http.ApiRequest;
 import io.skep.audit.history.EntityEvents;
 import io.skep.audit.history.EventVisibility;
+import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ public interface SwarmEvents {
   /** Returns the filter for the events that the request's client may see. */
   default EventVisibility visibility(ApiRequest request) {
     // By default, the filter has no past events to look up for any entity.
-    return new EventVisibility(ClientVisibility.of(request), id -> EntityEvents.of(List.of()));
+    return new EventVisibility(
+        ClientVisibility.of(request), id -> EntityEvents.of(List.of()), SwarmView::empty);
   }
 }

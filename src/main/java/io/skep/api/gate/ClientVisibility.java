@@ -22,6 +22,6 @@ public final class ClientVisibility {
 
   /** Returns a filter that applies the client's rights to the events of this swarm. */
   public static EventVisibility of(ApiRequest request, ActiveSwarm swarm) {
-    return new EventVisibility(of(request), swarm.history()::eventsOf);
+    return new EventVisibility(of(request), swarm.history()::eventsOf, swarm.view()::current);
   }
 }

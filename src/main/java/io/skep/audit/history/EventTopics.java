@@ -5,6 +5,7 @@ import io.skep.access.Topic;
 import io.skep.entity.access.AccessEvent;
 import io.skep.entity.access.ContainerEntered;
 import io.skep.entity.access.Policy;
+import io.skep.entity.data.DataEvent;
 import io.skep.entity.deployment.DeploymentDecider;
 import io.skep.entity.deployment.DeploymentEvent.DeploymentStarted;
 import io.skep.entity.network.NetworkEvent;
@@ -15,11 +16,14 @@ import io.skep.model.EmptiedEvent;
 import io.skep.model.EntityKind;
 import io.skep.model.OneOffNames;
 import io.skep.state.LoggedEvent;
+import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Determines an event's {@link Topic}: the object kind, labels and owner that decide which clients
@@ -30,12 +34,14 @@ final class EventTopics {
 
   private final Function<String, EntityEvents> eventsOfEntity;
   private final PastLabels labels;
+  private final Supplier<SwarmView> currentView;
   private final Map<String, String> serviceOfTask = new HashMap<>();
   private final Map<String, String> requesterByApproval = new HashMap<>();
   private long accessEventsRead;
 
-  EventTopics(Function<String, EntityEvents> eventsOfEntity) {
+  EventTopics(Function<String, EntityEvents> eventsOfEntity, Supplier<SwarmView> currentView) {
     this.eventsOfEntity = eventsOfEntity;
+    this.currentView = currentView;
     this.labels = new PastLabels(eventsOfEntity);
   }
 
@@ -74,8 +80,8 @@ final class EventTopics {
       case SWARM, HISTORY -> Topic.of(Kind.SWARM, null);
       case TERM -> Topic.of(Kind.NODE, null); // a new Raft leader
       case DEPLOYMENT -> ofDeployment(event);
-      // transfers of local volumes, and observations about them
-      case MOVE, DATA -> Topic.of(Kind.SERVICE, null);
+      case MOVE -> Topic.of(Kind.SERVICE, null); // a transfer of local volumes
+      case DATA -> ofServices(body instanceof DataEvent it ? it.services() : List.of(), index);
       case SUBSCRIPTION -> Topic.RESTRICTED;
     };
   }
@@ -129,6 +135,25 @@ final class EventTopics {
   private Topic ofService(String id, long index) {
     return Topic.of(
         Kind.SERVICE, labels.at(EntityKind.SERVICE.persistenceId(id), index).orElse(null));
+  }
+
+  /**
+   * Returns a topic with the labels that all named services had at this index, so that a client
+   * must be allowed to read each. A service that was removed since then counts as unlabelled.
+   */
+  private Topic ofServices(List<String> names, long index) {
+    Map<String, String> common = null;
+    for (String name : names) {
+      Map<String, String> own =
+          currentView
+              .get()
+              .serviceNamed(name)
+              .flatMap(id -> labels.at(EntityKind.SERVICE.persistenceId(id.value()), index))
+              .orElse(Map.of());
+      common = common == null ? new HashMap<>(own) : common;
+      common.entrySet().retainAll(own.entrySet());
+    }
+    return Topic.of(Kind.SERVICE, common);
   }
 
   /** Returns the id of a task's service; empty if retention has removed the task's creation. */

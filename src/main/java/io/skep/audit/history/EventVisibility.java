@@ -14,6 +14,7 @@ import io.skep.state.SwarmView;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Filters and redacts events and swarm state by a client's read permissions ({@link
@@ -27,11 +28,14 @@ public final class EventVisibility {
   private final EventTopics topics; // gives an event's kind, labels and owner, for access checks
 
   /** {@code entities} returns an entity's events by its persistence id. */
-  public EventVisibility(HistoryVisibility permissions, Function<String, EntityEvents> entities) {
+  public EventVisibility(
+      HistoryVisibility permissions,
+      Function<String, EntityEvents> entities,
+      Supplier<SwarmView> currentView) {
     this.permissions = permissions;
     this.isUnrestricted = permissions.isUnrestricted();
     this.entities = entities;
-    this.topics = new EventTopics(entities);
+    this.topics = new EventTopics(entities, currentView);
   }
 
   public HistoryVisibility permissions() {

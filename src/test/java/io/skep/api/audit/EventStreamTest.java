@@ -10,6 +10,7 @@ import io.skep.audit.history.EventHistory;
 import io.skep.audit.history.EventVisibility;
 import io.skep.entity.refusal.CommandRefused;
 import io.skep.model.Cause;
+import io.skep.state.SwarmView;
 import io.skep.testdata.MemoryLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,7 +134,8 @@ final class EventStreamTest {
     return new EventStream(
         new AuditSource(eventHistory, log.view(), log::lastIndex),
         filter,
-        new EventVisibility(HistoryVisibility.ALL, id -> EntityEvents.of(List.of())),
+        new EventVisibility(
+            HistoryVisibility.ALL, id -> EntityEvents.of(List.of()), SwarmView::empty),
         ForkJoinPool.commonPool());
   }
 

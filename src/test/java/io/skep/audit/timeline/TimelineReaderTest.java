@@ -11,6 +11,7 @@ import io.skep.entity.request.RequestServed;
 import io.skep.model.NodeId;
 import io.skep.model.image.BuildTag;
 import io.skep.simulation.Simulation;
+import io.skep.state.SwarmView;
 import io.skep.testdata.Specs;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,7 @@ final class TimelineReaderTest {
         log,
         (index, known) ->
             known.applyAll(log.eventsAfter(known.index(), (int) (index - known.index()))),
-        new EventVisibility(HistoryVisibility.ALL, log::eventsOf),
+        new EventVisibility(HistoryVisibility.ALL, log::eventsOf, SwarmView::empty),
         floor);
   }
 

@@ -25,7 +25,7 @@ public record Asking(MemoryLog log, Instant now, HistoryVisibility sight) {
             now,
             history,
             index -> history.viewBefore(log.view(), index),
-            new EventVisibility(sight, history::eventsOf),
+            new EventVisibility(sight, history::eventsOf, () -> view),
             SecretMasking.ON,
             Limits.DEFAULT);
     Optional<NamedObject> object = new ObjectNames(history, view).find(ObjectNames.KINDS, name);
