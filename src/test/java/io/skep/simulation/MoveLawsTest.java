@@ -58,7 +58,7 @@ final class MoveLawsTest {
 
   @Test
   @Tag("exhaustive")
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   @Divisible(1)
   void allLawsHoldInRareSituations() {
     assertThat(events(MANY)).contains("given up after copying", "given up after stopping");

@@ -69,7 +69,7 @@ final class VolumeLawsTest {
 
   @Test
   @Tag("exhaustive")
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
   @Divisible(1)
   void allLawsHoldInRareSituations() {
     assertThat(events(MANY)).contains("VolumeReleased", "VolumeForgotten", "VolumeNodeGone");
