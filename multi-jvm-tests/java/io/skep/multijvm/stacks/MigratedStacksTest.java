@@ -164,6 +164,9 @@ final class MigratedStacksTest {
     await()
         .untilAsserted(
             () -> {
+              if (stack.name().equals("rabbitmq") && !step.equals("moved")) {
+                killHungRabbitNodes(swarm, about);
+              }
               Stream<Ran> clients =
                   check.from() == null
                       ? Stream.of(swarm.fromOutside(script))
@@ -176,6 +179,22 @@ final class MigratedStacksTest {
                   .containsOnly(right);
             });
     return right;
+  }
+
+  /**
+   * Kills each RabbitMQ node that hangs in its boot, so that Docker Swarm replaces it. RabbitMQ
+   * 3.10.8 on Erlang 25.2 can hang for good if its peers' names resolve late:
+   * https://github.com/rabbitmq/rabbitmq-server/issues/6034.
+   */
+  private static void killHungRabbitNodes(MovingSwarm swarm, Service service) {
+    for (String container : swarm.containers(service.name())) {
+      String[] hostAndName = container.split(" ", 2);
+      String log = swarm.engine(hostAndName[0]).run("logs", hostAndName[1]).out();
+      if (log.contains("Faking nodedown/nodeup") && !log.contains("Server startup complete")) {
+        System.out.println("RabbitMQ hangs in its boot, and is killed: " + container);
+        swarm.engine(hostAndName[0]).run("kill", hostAndName[1]);
+      }
+    }
   }
 
   private static int tasks(MovingSwarm swarm, Service service) {
