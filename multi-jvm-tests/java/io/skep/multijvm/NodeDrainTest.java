@@ -20,6 +20,7 @@ import picocli.CommandLine;
 /** Three managers are drained while clients on each host count the requests that fail. */
 @EngineTest
 @Tag("exhaustive")
+@Tag("alone") // beside another swarm, a daemon can stall for longer than a DNS query waits
 final class NodeDrainTest {
   /** Takes a while to start, and never gets healthy on the host that SICK names. */
   private static final String SERVER =
